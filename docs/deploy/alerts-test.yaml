@@ -336,3 +336,14 @@ tests:
         eval_time: 7m
         exp_samples:
           - {labels: '{alertname="ProcessHubAlarmsFailing"}', value: 1}
+  - name: state is lost
+    interval: 1m
+    input_series:
+      - {series: 'processhub_state_lost_total{job="feeds", hub="default", instance="a", cause="no-copy"}', values: '0+0x4 3+0x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubStateLost"}', value: 1}

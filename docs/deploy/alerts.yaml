@@ -80,6 +80,10 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations: {summary: "Alarms in hub {{ $labels.hub }} keep failing."}
+      - alert: ProcessHubStateLost
+        expr: sum by (job, hub) (increase(processhub_state_lost_total[15m])) > 0
+        labels: {severity: warning}
+        annotations: {summary: "Children of hub {{ $labels.hub }} have lost stored state."}
       - alert: ProcessHubScheduleOverdue
         expr: max by (job, hub, schedule) (processhub_schedule_overdue_seconds) > 300
         labels: {severity: warning}

@@ -124,6 +124,8 @@ public interface ChildContext<A extends @Nullable Object> {
      * its idempotency key atomically, and only then replies and starts the next call. On
      * any other thread, this method waits as {@link #saveAndWait} does.
      * <p>
+     * If the called method throws, its changes after its last save are undone.
+     * <p>
      * If the write is not confirmed within {@code processhub.save-timeout}, the caller
      * receives a {@link ChildCallException} and the child restarts from the stored state,
      * which may or may not include the write.

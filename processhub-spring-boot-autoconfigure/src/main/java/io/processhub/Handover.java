@@ -25,6 +25,11 @@ public interface Handover<S> {
      * again on the same instance. If the member is leaving, or if {@code
      * processhub.migration.hot-swap.on-handover-failure} is {@code move-without-state},
      * the child moves anyway and resumes from its latest checkpoint.
+     * <p>
+     * For a child without a {@code run} method, the hub also calls this method before
+     * each call, so that it can undo the call's changes if it throws. For any other
+     * child, it does so before a call with an idempotency key. The method must therefore
+     * be quick and have no side effects.
      * @return the state, never {@code null}
      */
     S exportState();
@@ -38,6 +43,9 @@ public interface Handover<S> {
      * run} is executing. The role changes only after it has returned, so its writes are
      * visible to any thread that has observed the new role. The thread is interrupted if
      * the promotion is canceled.
+     * <p>
+     * For a child without a {@code run} method, this method is also called to undo the
+     * unsaved changes of a call that has thrown an exception.
      * @param state the state to restore
      */
     void importState(S state);
@@ -63,7 +71,7 @@ public interface Handover<S> {
      * This method is executed like a call to the child, concurrently with
      * {@link ChildProcess#run run}. The hub calls {@link #exportState} before it and
      * passes its result to {@link #importState}.
-     * @param mine the state of the surviving instance, which has the higher epoch
+     * @param mine the state of the surviving instance
      * @param theirs the state of the instance that was stopped
      * @return the state with which the child continues; {@code mine} by default
      */

@@ -14,8 +14,8 @@ import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.Role;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateStore;
-import io.processhub.runtime.StoredState;
 
 /**
  * Tracks the {@link CountingChild} children of all members: the epochs in which they were
@@ -108,7 +108,7 @@ public final class CounterChecker {
         return new StateStore() {
 
             @Override
-            public CompletionStage<StoredState> open(StateClaim claim) {
+            public CompletionStage<StateCopy> open(StateClaim claim) {
                 return store.open(claim);
             }
 

@@ -16,9 +16,11 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateStore;
-import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
+
+import static org.awaitility.Awaitility.await;
 
 /**
  * Simulates a JVM pause for a member but not for its children. The hub's loop blocks at
@@ -127,7 +129,7 @@ public final class MemberPause {
         return new StateStore() {
 
             @Override
-            public CompletionStage<StoredState> open(StateClaim claim) {
+            public CompletionStage<StateCopy> open(StateClaim claim) {
                 await();
                 return store.open(claim);
             }

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -70,12 +71,12 @@ public final class MemoryStateStore implements StateStore {
     }
 
     @Override
-    public synchronized CompletionStage<StoredState> open(StateClaim claim) {
+    public synchronized CompletionStage<StateCopy> open(StateClaim claim) {
         this.opens++;
         return execute(() -> {
             StoredState opened = StoredState.opened(this.states.get(claim.key()), claim.startId(), claim.epoch());
             this.states.put(claim.key(), opened);
-            return opened;
+            return StateCopy.of(opened);
         });
     }
 

@@ -2,6 +2,7 @@ package io.processhub.test;
 
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -24,6 +25,15 @@ public final class NetworkSwitch {
 
     public void restore() {
         this.network.restore();
+    }
+
+    /** Disconnect every member from all others. */
+    public static void isolateAll(List<TestMember> members) {
+        members.forEach((member) -> member.network()
+            .cut(members.stream()
+                .filter((other) -> other != member)
+                .map((other) -> other.network().port())
+                .collect(Collectors.toSet())));
     }
 
 }

@@ -7,13 +7,12 @@ import com.hazelcast.spi.merge.MergingValue;
 import com.hazelcast.spi.merge.SplitBrainMergePolicy;
 import io.processhub.internal.hazelcast.map.StateEntry;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the state maps after a network partition. The state with the higher epoch wins,
- * or the later write if the epochs are equal. Public because Hazelcast instantiates it by
- * name; use it only for state maps.
+ * Merges the state maps after a network partition. An existing state wins over one that
+ * began empty, and a deletion wins over the states that preceded it. Public because
+ * Hazelcast instantiates it by name; use it only for state maps.
  */
 public final class NewerStateMergePolicy
         implements SplitBrainMergePolicy<Object, MergingValue<Object>, Object>, IdentifiedDataSerializable {
@@ -25,8 +24,7 @@ public final class NewerStateMergePolicy
         if (ours == null || theirs == null) {
             return (ours == null) ? theirs : ours;
         }
-        StoredState newer = theirs.state().over(ours.state());
-        return (newer == ours.state()) ? ours : theirs;
+        return new StateEntry(ours.copy().merge(theirs.copy()));
     }
 
     private static @Nullable StateEntry entry(@Nullable MergingValue<Object> value) {

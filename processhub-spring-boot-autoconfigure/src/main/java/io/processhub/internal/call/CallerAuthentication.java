@@ -22,7 +22,7 @@ import org.springframework.security.core.context.SecurityContextHolder;
  */
 final class CallerAuthentication {
 
-    private static final String NAME = "auth:name";
+    static final String NAME = "auth:name";
 
     private static final String KIND = "auth:kind";
 

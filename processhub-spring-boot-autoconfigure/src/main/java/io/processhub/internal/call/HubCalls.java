@@ -309,8 +309,8 @@ public final class HubCalls implements ChildClient.Caller {
                 return call.future();
             };
             CompletableFuture<@Nullable Object> result = (idempotencyKey == null) ? send.apply(context)
-                    : new CallRetries(deadline, (attempt) -> send.apply(attempt.addTo(context)))
-                        .start(IdempotencyKey.of(method.id(), idempotencyKey));
+                    : new CallRetries(deadline, (attempt) -> send.apply(attempt.addTo(context))).start(IdempotencyKey
+                        .of(method.id(), idempotencyKey, context.getOrDefault(CallerAuthentication.NAME, "")));
             if (sending != null) {
                 OutgoingCall.observe(result, sending.ending());
             }

@@ -36,6 +36,8 @@ final class ActingClaim {
 
     private final long startId;
 
+    private final boolean resumed;
+
     /**
      * The claim with which the incarnation started. It identifies the incarnation even
      * after the claim has changed.
@@ -89,6 +91,7 @@ final class ActingClaim {
     ActingClaim(Effect.StartChild start, ChildHost host, ExecutionState executionState,
             Consumer<Claim> onClaimApplied) {
         this.spec = start.spec();
+        this.resumed = start.resumed();
         this.startId = EntityKeys.isEntity(this.spec.key()) ? EntityKeys.START_ID : start.startId();
         this.start = start.claim();
         this.host = host;
@@ -164,6 +167,9 @@ final class ActingClaim {
                 }
                 this.wasActive = true;
                 this.state.begin(built);
+                if (this.resumed) {
+                    this.state.expectEntry();
+                }
                 standDownUnless(claim);
             }
             else {
@@ -265,6 +271,7 @@ final class ActingClaim {
         }
         ChildState next = stateUnder(claim);
         boolean given = next.begin(instance);
+        next.expectEntry();
         if (!given && next.isPersisted() && this.wasActive) {
             throw new ChildStateException(this.spec.key(),
                     "no checkpoint exists, and this instance holds stale state from an earlier epoch", null);

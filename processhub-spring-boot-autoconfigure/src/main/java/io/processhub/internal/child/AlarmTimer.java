@@ -123,10 +123,14 @@ final class AlarmTimer {
      */
     CompletableFuture<Boolean> deliverNow() {
         return this.incarnation.submit("onAlarm", (bean) -> {
-            deliver(bean);
-            ConfirmedWrites writes = this.incarnation.claim().state().writes();
-            if (writes != null) {
-                writes.confirm();
+            try {
+                deliver(bean);
+            }
+            finally {
+                ConfirmedWrites writes = this.incarnation.claim().state().writes();
+                if (writes != null) {
+                    writes.confirm();
+                }
             }
         });
     }
@@ -140,13 +144,16 @@ final class AlarmTimer {
             return;
         }
         long before = writes.read(StateJournal::changes);
+        Instant due = state.alarm();
         try {
             ((AlarmListener) bean).onAlarm();
             writes.change((journal) -> journal.alarmHandled(before));
             this.delay = Duration.ZERO;
         }
         catch (Throwable ex) {
+            writes.change((journal) -> journal.restoreAlarm(before, due));
             retryLater(ex);
+            throw new LocalTask.ReportedFailure(ex);
         }
     }
 

@@ -1,9 +1,12 @@
 package io.processhub.internal.child;
 
+import java.lang.annotation.Target;
 import java.lang.reflect.Type;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -40,6 +43,12 @@ final class Callee {
 
     /** Calls whose methods returned a future that has not completed yet. */
     private final Map<Object, IncomingCall> pendingReplies = new LinkedHashMap<>();
+
+    /**
+     * The pending replies whose futures have completed, so that a stop must not fail
+     * them.
+     */
+    private final Set<Object> completing = new HashSet<>(0);
 
     /**
      * Create an instance for the given bean.
@@ -83,6 +92,7 @@ final class Callee {
             if (declared == null || !this.expectsDeclared) {
                 CallFailures.log(this.key, this.method, thrown);
             }
+            this.ticket.rollBack(declared != null);
             return finish(new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
                     "the call threw " + FailureText.withCauses(thrown), thrown.getClass().getName(), declared)));
         }
@@ -116,7 +126,7 @@ final class Callee {
             call.fail(Reason.NOT_SUPPORTED, this.methods.missing(call.method()));
             return null;
         }
-        ReplyGate.Ticket ticket = this.operations.gate().admit(call);
+        ReplyGate.Ticket ticket = this.operations.gate().admit(call, this.methods);
         if (ticket == null) {
             return null;
         }
@@ -124,12 +134,21 @@ final class Callee {
                 call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), ticket);
         Object reply;
         CompletionStage<?> stage;
+        boolean invoked = false;
         try {
-            reply = (target != null) ? target.call(this.bean, call.args().values(target.types())) : operate(call);
+            if (target != null) {
+                @Nullable Object[] args = call.args().values(target.types());
+                ticket.begin(isConcurrent());
+                invoked = true;
+                reply = target.call(this.bean, args);
+            }
+            else {
+                reply = operate(call);
+            }
             stage = ReactiveReturnAdapter.future(reply, call.timeLeft());
         }
         catch (Throwable ex) {
-            call.reply(failed(outcome, ex));
+            call.reply(failed(outcome, ex, invoked));
             return ex;
         }
         finally {
@@ -146,7 +165,11 @@ final class Callee {
 
     private @Nullable Throwable run(LocalTask task, ChildKey key) {
         ReplyGate.Ticket ticket = this.operations.gate().ticket();
-        Throwable thrown = task.run(key, this.bean);
+        // Restarting a concurrent child would reset the backoff of its alarm.
+        if (!isConcurrent()) {
+            ticket.begin(false);
+        }
+        Throwable thrown = task.run(key, this.bean, () -> ticket.rollBack(false));
         try {
             ticket.confirm();
             return thrown;
@@ -168,12 +191,13 @@ final class Callee {
         return null;
     }
 
-    private CallResult failed(Outcome outcome, Throwable thrown) {
-        if (thrown instanceof JacksonException ex) {
+    private CallResult failed(Outcome outcome, Throwable thrown, boolean invoked) {
+        if (!invoked && thrown instanceof JacksonException ex) {
             return outcome.finish(CallResult.Failed.of(Reason.NOT_SERIALIZABLE,
                     "the arguments do not match the method's parameters: " + ex.getOriginalMessage()));
         }
         if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
+            outcome.ticket().rollBack(false);
             return outcome.finish(CallResult.Failed.of(Reason.CHILD_STOPPED,
                     "the call was interrupted because the child was stopped"));
         }
@@ -189,7 +213,7 @@ final class Callee {
         }
         long caller = Thread.currentThread().threadId();
         stage.whenComplete((reply, failure) -> {
-            if (outcome.ticket().mayWait() && Thread.currentThread().threadId() != caller) {
+            if ((failure != null || outcome.ticket().mayWait()) && Thread.currentThread().threadId() != caller) {
                 // Wait for the store on a new thread, because the thread that completed
                 // the future might not be allowed to block.
                 Threads.virtual("processhub-confirm").start(() -> fulfil(token, outcome, reply, failure));
@@ -199,6 +223,7 @@ final class Callee {
             }
         });
         if (isPromised(token)) {
+            outcome.ticket().suspend();
             outcome.ticket().flush();
         }
         this.onPendingReply.run();
@@ -207,13 +232,17 @@ final class Callee {
     private void fulfil(Object token, Outcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
         Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
                 : failure;
-        if (isPromised(token) || outcome.ticket().mayWait()) {
+        if (beginCompletion(token) || outcome.ticket().mayWait()) {
             CallResult result = (cause == null) ? outcome.returned(reply) : outcome.threw(cause);
             IncomingCall open = removePendingReply(token);
             if (open != null) {
                 open.reply(result);
             }
         }
+    }
+
+    private synchronized boolean beginCompletion(Object token) {
+        return isPromised(token) && this.completing.add(token);
     }
 
     private synchronized boolean isPromised(Object token) {
@@ -225,6 +254,7 @@ final class Callee {
     }
 
     private synchronized @Nullable IncomingCall removePendingReply(Object token) {
+        this.completing.remove(token);
         return this.pendingReplies.remove(token);
     }
 
@@ -240,8 +270,12 @@ final class Callee {
     void failPendingReplies() {
         List<IncomingCall> broken;
         synchronized (this) {
-            broken = List.copyOf(this.pendingReplies.values());
-            this.pendingReplies.clear();
+            broken = this.pendingReplies.entrySet()
+                .stream()
+                .filter((reply) -> !this.completing.contains(reply.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+            this.pendingReplies.keySet().retainAll(this.completing);
         }
         broken
             .forEach((call) -> call.fail(Reason.CHILD_STOPPED, "the child was stopped before its reply was complete"));

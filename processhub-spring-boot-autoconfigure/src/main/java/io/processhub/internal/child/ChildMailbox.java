@@ -143,6 +143,7 @@ public final class ChildMailbox {
             start(call, opened, 0);
             return null;
         }
+        notifyAll();
         monitor();
         return this.waiting.offer(call);
     }
@@ -356,18 +357,20 @@ public final class ChildMailbox {
     }
 
     /**
-     * Close the mailbox and fail the queued calls, so that their callers do not send them
-     * again.
+     * Wait briefly until a call is queued, then close the mailbox and remove the queued
+     * calls.
      */
-    void closeAndFail(String reason) {
-        for (IncomingCall call : drain(null)) {
-            if (call.replies() instanceof LocalTask task) {
-                task.drop();
-            }
-            else {
-                call.fail(Reason.CHILD_STOPPED, reason);
+    synchronized List<IncomingCall> closeAfterFirstCall(Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        try {
+            while (this.waiting.isEmpty() && !this.closed && end - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
             }
         }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+        return drain(null);
     }
 
     synchronized boolean isClosed() {

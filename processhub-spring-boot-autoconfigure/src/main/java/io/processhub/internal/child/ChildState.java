@@ -2,29 +2,32 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
+import io.processhub.StateLostEvent;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.CheckpointWriter;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.type.ChildTypes;
-import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -55,17 +58,24 @@ public final class ChildState {
     private final LongConsumer superseded;
 
     /** The result of {@link #prefetch()}, until {@link #begin} uses it. */
-    private @Nullable CompletionStage<StoredState> prefetched;
+    private @Nullable CompletionStage<StateCopy> prefetched;
 
     private volatile @Nullable Binding binding;
 
     private volatile @Nullable ConfirmedWrites writes;
 
     /**
-     * The state that a new entity had right after its activation. The entity's state is
-     * not stored while it still equals this value.
+     * Whether the child has run before but started without a state, and that has not been
+     * reported.
      */
-    private volatile byte @Nullable [] initial;
+    private final AtomicBoolean startedEmpty = new AtomicBoolean();
+
+    /** The origin that a history gets if the store has no entry. */
+    private volatile long newOrigin;
+
+    private volatile boolean entryCreated;
+
+    private volatile boolean hasRun;
 
     /**
      * Whether this incarnation is being replaced because its bean may hold changes that
@@ -105,14 +115,25 @@ public final class ChildState {
      * @return a stage that completes when {@link #begin} no longer has to wait
      */
     synchronized CompletionStage<?> prefetch() {
-        this.prefetched = this.store.open(this.claim);
+        this.prefetched = load();
         return this.prefetched;
     }
 
-    private synchronized CompletionStage<StoredState> takeOrLoad() {
-        CompletionStage<StoredState> asked = this.prefetched;
+    private CompletionStage<StateCopy> load() {
+        try {
+            Lineage lineage = this.store.newLineage(this.executionState.needsLease());
+            this.newOrigin = (this.newOrigin != 0) ? this.newOrigin : lineage.origin();
+            return this.store.open(this.claim.with(lineage));
+        }
+        catch (RuntimeException ex) {
+            return CompletableFuture.failedFuture(ex);
+        }
+    }
+
+    private synchronized CompletionStage<StateCopy> takeOrLoad() {
+        CompletionStage<StateCopy> asked = this.prefetched;
         this.prefetched = null;
-        return (asked != null) ? asked : this.store.open(this.claim);
+        return (asked != null) ? asked : load();
     }
 
     /**
@@ -126,20 +147,74 @@ public final class ChildState {
         if (!(built.bean() instanceof Handover<?>) && !(built.bean() instanceof AlarmListener)) {
             return false;
         }
-        StoredState opened = open();
-        CheckpointWriter lane = this.checkpoints.lane(this.claim, this.store);
-        byte[] unwritten = lane.begin(opened.version(), this.executionState::holdsClaim, this::onSuperseded);
-        StateJournal journal = new StateJournal((unwritten != null) ? unwritten : opened.bytes());
-        byte[] newest = journal.state();
-        ConfirmedWrites confirmed = new ConfirmedWrites(this.claim.key(), journal, lane, this.executionState,
-                this.checkpoints.entities().saveTimeout(), this::abandon);
-        this.writes = confirmed;
+        ConfirmedWrites confirmed = openJournal(StateJournal::new);
+        byte[] newest = confirmed.read(StateJournal::state);
+        this.hasRun = built.hasRun();
         if (!(built.bean() instanceof Handover<?> handover)) {
             return false;
         }
         StatefulBean bean = new StatefulBean(this.claim.key(), handover, built, this.checkpoints.bytes(), limit());
         this.binding = new Binding(bean, confirmed);
-        return newest != null && bean.restore(newest);
+        byte[] restored = (newest != null) ? bean.restore(newest) : null;
+        confirmed.change((journal) -> journal.loaded(restored));
+        return restored != null;
+    }
+
+    private ConfirmedWrites openJournal(Function<byte @Nullable [], StateJournal> reader) throws InterruptedException {
+        StateCopy opened = open();
+        if (opened.discarded()) {
+            this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
+        }
+        CheckpointWriter lane = this.checkpoints.lane(this.claim, this.store);
+        lane.opened(opened);
+        byte[] unwritten = lane.begin(opened.version(), this.executionState::holdsClaim, this::onSuperseded);
+        this.entryCreated = unwritten == null && opened.bytes() == null && opened.lineage().origin() >= this.newOrigin;
+        ConfirmedWrites confirmed = new ConfirmedWrites(this.claim.key(),
+                reader.apply((unwritten != null) ? unwritten : opened.bytes()), lane, this.executionState,
+                this.checkpoints.entities().saveTimeout(), this::abandon);
+        this.writes = confirmed;
+        return confirmed;
+    }
+
+    /**
+     * Report a loss if {@link #begin} found no entry although the child has run before.
+     */
+    void expectEntry() {
+        this.startedEmpty.set(this.entryCreated);
+        reportLoss();
+    }
+
+    private void reportLoss() {
+        if (this.startedEmpty.get() && this.store.hasLostPartitionOf(this.claim.key())
+                && this.startedEmpty.getAndSet(false)) {
+            this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.NO_COPY);
+        }
+    }
+
+    /**
+     * Check that the store still has this instance's state. May block while the lease is
+     * renewed.
+     */
+    CompletionStage<?> verify() {
+        reportLoss();
+        ConfirmedWrites used = this.writes;
+        return (used != null && isWritable() && this.executionState.isActive()) ? used.lane().verify()
+                : CompletableFuture.allOf();
+    }
+
+    /** Return whether a {@code run} method uses the bean while calls execute. */
+    boolean hasRun() {
+        return this.hasRun;
+    }
+
+    /** Record the bean's current state, or return null if it is not persisted. */
+    @Nullable Savepoint savepoint() {
+        Binding used = this.binding;
+        return (used == null) ? null : new Savepoint(used.bean(), used.writes(), used.bean().snapshot(),
+                used.writes().read(StateJournal::changes), alarm(), () -> {
+                    used.writes().lane().awaitWritten(limit());
+                    abandon("a call changed the state and then failed without saving it");
+                });
     }
 
     /** Return the writer of the state, or null if none has been loaded. */
@@ -175,9 +250,9 @@ public final class ChildState {
         }
     }
 
-    private StoredState open() throws InterruptedException {
+    private StateCopy open() throws InterruptedException {
         long begin = System.nanoTime();
-        StoredState opened = tryToOpen(true, begin);
+        StateCopy opened = tryToOpen(true, begin);
         while (opened == null) {
             Thread.sleep(RETRY_DELAY);
             opened = tryToOpen(false, begin);
@@ -190,7 +265,7 @@ public final class ChildState {
         return opened;
     }
 
-    private @Nullable StoredState tryToOpen(boolean first, long begin) throws InterruptedException {
+    private @Nullable StateCopy tryToOpen(boolean first, long begin) throws InterruptedException {
         try {
             return takeOrLoad().toCompletableFuture().get();
         }
@@ -339,19 +414,19 @@ public final class ChildState {
     }
 
     /**
-     * Remember the current state of an entity for which nothing is stored yet, so that
-     * {@link #export()} can skip it if it never changes.
+     * Remember the state of an activated child, so that it is not written unless it
+     * changes.
      */
     void recordInitial() {
         Binding used = this.binding;
-        if (used != null && used.writes().read(StateJournal::state) == null) {
-            this.initial = used.bean().exportIfAny();
+        if (used != null) {
+            byte[] initial = used.bean().snapshot();
+            used.writes().change((journal) -> journal.loaded(initial));
         }
     }
 
     /**
-     * Export an entity's state, and queue it for writing if it differs from the stored
-     * state.
+     * Export an entity's state, and queue it for writing if it has unsaved changes.
      */
     void export() {
         Binding used = this.binding;
@@ -359,13 +434,12 @@ public final class ChildState {
             return;
         }
         long before = used.writes().read(StateJournal::changes);
-        byte[] bytes = used.bean().exportIfAny();
+        byte[] current = used.bean().snapshot();
+        byte[] bytes = (current == null || used.writes().read((journal) -> journal.isUnsaved(current)))
+                ? used.bean().exportIfAny() : null;
         // Discard the exported state if a concurrent call has changed the state during
         // the export.
-        used.writes()
-            .write((journal) -> (isWritable() && journal.changes() == before)
-                    ? journal.export((journal.state() == null && Arrays.equals(bytes, this.initial)) ? null : bytes)
-                    : null);
+        used.writes().write((journal) -> (isWritable() && journal.changes() == before) ? journal.export(bytes) : null);
     }
 
     /**
@@ -386,12 +460,26 @@ public final class ChildState {
      * further writes.
      */
     void delete() {
-        if (this.writes != null) {
+        ConfirmedWrites used = this.writes;
+        if (used != null) {
             stage((journal) -> {
                 journal.delete();
                 this.sealed = true;
+                used.lane().deleting();
+                used.flush();
             });
         }
+    }
+
+    /**
+     * Delete an entity that could not be activated, without reading its state.
+     * @throws ChildStateException if the deletion is not confirmed
+     */
+    void deleteUnread() throws InterruptedException {
+        ConfirmedWrites loaded = this.writes;
+        ConfirmedWrites used = (loaded != null) ? loaded : openJournal((_) -> new StateJournal(null));
+        delete();
+        used.confirm();
     }
 
     /**
@@ -451,7 +539,7 @@ public final class ChildState {
      */
     HandoverResult handOver() throws InterruptedException {
         Binding used = this.binding;
-        if (used == null) {
+        if (used == null || this.abandoned.get() || used.writes().read(StateJournal::isDeleted)) {
             return new HandoverResult(0, null);
         }
         this.sealed = true;
@@ -459,10 +547,11 @@ public final class ChildState {
         long begin = System.nanoTime();
         try {
             byte[] bytes = used.bean().export();
-            done = used.writes()
-                .lane()
-                .putAndAwait(used.writes().read((journal) -> journal.checkpoint(bytes)),
-                        limit().minusNanos(System.nanoTime() - begin));
+            byte[] changed = used.writes().read((journal) -> journal.export(bytes));
+            Duration left = limit().minusNanos(System.nanoTime() - begin);
+            CheckpointWriter lane = used.writes().lane();
+            done = (changed != null) ? lane.putAndAwait(changed, left)
+                    : lane.awaitWritten(left) && lane.awaitVerified(left);
             return new HandoverResult(bytes.length,
                     done ? null : "the state was not written within " + limit().toMillis() + " ms");
         }
@@ -500,13 +589,19 @@ public final class ChildState {
      */
     void offer(BiConsumer<ChildKey, byte[]> offers) {
         Binding used = this.binding;
-        if (used == null || !used.bean().merges()) {
+        if (used == null || !used.bean().merges() || this.abandoned.get()
+                || used.writes().read(StateJournal::isDeleted)) {
             return;
         }
         this.sealed = true;
         Thread.interrupted();
         try {
-            offers.accept(this.claim.key(), used.bean().export());
+            byte[] state = used.bean().export();
+            // Merging would bring a deleted entity back.
+            if (!EntityKeys.isEntity(this.claim.key())
+                    || !used.writes().lane().isDeletedElsewhere().toCompletableFuture().join()) {
+                offers.accept(this.claim.key(), state);
+            }
         }
         catch (RuntimeException ex) {
             log.warn("Failed to export the state of the duplicate instance of child {}; its state is lost: {}",

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -234,6 +236,15 @@ public final class ChildThreads {
      */
     public Map<ChildKey, String> carrierStarvation() {
         return this.carrierStarvation.found();
+    }
+
+    /**
+     * Check that the store still has the state of a child's local instance. May block
+     * briefly.
+     */
+    public CompletionStage<?> verifyState(ChildKey key) {
+        Incarnation incarnation = this.running.get(key);
+        return (incarnation != null) ? incarnation.claim().state().verify() : CompletableFuture.allOf();
     }
 
     /** Return the monitor of the children's calls and callbacks. */

@@ -106,7 +106,8 @@ final class ConfirmedWrites {
         // Treat the write as unconfirmed if the lease has expired, because another member
         // may already have started the child without this write.
         if (problem == null && !this.execution.holdsClaim()) {
-            problem = "the member lost its lease";
+            problem = this.execution.hasLostLease() ? "the member lost its lease"
+                    : "the child was replaced by a new instance during the write";
         }
         if (problem != null) {
             this.restart.accept(problem);

@@ -58,6 +58,8 @@ public final class ExecutionState {
     /** Whether the incarnation has permanently lost the right to run, in any phase. */
     private volatile boolean fenced;
 
+    private volatile boolean lostLease;
+
     /**
      * The {@link System#nanoTime()} at which this child must stop even if the member's
      * lease is still valid, or {@code null} if there is no such deadline.
@@ -139,11 +141,20 @@ public final class ExecutionState {
         boolean first;
         synchronized (this) {
             first = !this.fenced;
+            this.lostLease = this.lostLease || first;
             this.fenced = true;
         }
         if (first) {
             this.onFenced.run();
         }
+    }
+
+    boolean hasLostLease() {
+        return this.lostLease;
+    }
+
+    boolean needsLease() {
+        return this.lease.isRequired();
     }
 
     private boolean isLimited() {

@@ -17,16 +17,23 @@ import org.jspecify.annotations.Nullable;
  * application's key
  * @param sentAt when the first attempt was sent, by the caller's clock
  * @param retry whether an earlier attempt may have reached the child
+ * @param request the hash of the application's key and the calling user, or {@code null}
+ * if an earlier version sent the call
  */
-public record IdempotencyKey(UUID hash, long sentAt, boolean retry) {
+public record IdempotencyKey(UUID hash, long sentAt, boolean retry, @Nullable UUID request) {
 
     private static final String ENTRY = "idempotency-key";
 
-    public static IdempotencyKey of(String method, String key) {
+    public static IdempotencyKey of(String method, String key, String user) {
+        return new IdempotencyKey(digest(method + '\n' + key), System.currentTimeMillis(), false,
+                digest(user.length() + " " + user + key));
+    }
+
+    private static UUID digest(String text) {
         try {
-            ByteBuffer digest = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256")
-                .digest((method + '\n' + key).getBytes(StandardCharsets.UTF_8)));
-            return new IdempotencyKey(new UUID(digest.getLong(), digest.getLong()), System.currentTimeMillis(), false);
+            ByteBuffer digest = ByteBuffer
+                .wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+            return new UUID(digest.getLong(), digest.getLong());
         }
         catch (NoSuchAlgorithmException ex) {
             throw new IllegalStateException(ex);
@@ -39,17 +46,27 @@ public record IdempotencyKey(UUID hash, long sentAt, boolean retry) {
             return null;
         }
         String[] parts = entry.split(" ");
-        return new IdempotencyKey(UUID.fromString(parts[0]), Long.parseLong(parts[1]), Boolean.parseBoolean(parts[2]));
+        return new IdempotencyKey(UUID.fromString(parts[0]), Long.parseLong(parts[1]), Boolean.parseBoolean(parts[2]),
+                (parts.length > 3) ? UUID.fromString(parts[3]) : null);
+    }
+
+    /**
+     * Return the identity of this user's request to the method with the given stable
+     * name.
+     */
+    @Nullable UUID identity(String method) {
+        return (this.request != null) ? digest(this.request + method) : null;
     }
 
     public IdempotencyKey retried() {
-        return new IdempotencyKey(this.hash, this.sentAt, true);
+        return new IdempotencyKey(this.hash, this.sentAt, true, this.request);
     }
 
     /** Return a copy of a call's context that includes this key. */
     public Map<String, String> addTo(Map<String, String> context) {
         Map<String, String> copy = new HashMap<>(context);
-        copy.put(ENTRY, this.hash + " " + this.sentAt + " " + this.retry);
+        copy.put(ENTRY,
+                this.hash + " " + this.sentAt + " " + this.retry + ((this.request != null) ? " " + this.request : ""));
         return copy;
     }
 

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.processhub.AlarmListener;
+import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildLifecycle;
 import io.processhub.Claim;
@@ -44,6 +45,12 @@ final class Incarnation implements ChildInbox {
     private static final Logger log = EscapingLogger.of(Incarnation.class);
 
     private static final LogRateLimiter activationFailures = new LogRateLimiter();
+
+    /**
+     * How long an entity that cannot be activated waits for the call that requested the
+     * activation.
+     */
+    private static final Duration FIRST_CALL = Duration.ofMillis(200);
 
     /**
      * The timeout for event listeners and scheduled methods. It is practically infinite,
@@ -108,7 +115,7 @@ final class Incarnation implements ChildInbox {
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied);
         this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed, this.main,
                 host.upgraded());
-        this.gate = new ReplyGate(() -> claim().state().writes(), host.checkpoints().entities().clock());
+        this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock());
         this.freezing = new MigrationPause(this, this.executionState, this.acting::state, host);
         this.roles = new RoleNotifier(key(), name, host.redundancy()::signals);
         this.roles.add(start.claim().role());
@@ -471,8 +478,10 @@ final class Incarnation implements ChildInbox {
             lifecycle.onActivate();
         }
         Duration idleTimeout = idleTimeout();
-        if (idleTimeout != null) {
+        if (!instance.hasRun()) {
             this.acting.state().recordInitial();
+        }
+        if (idleTimeout != null) {
             this.host.timers().addEntity(this, new Passivation(this, this.gate, idleTimeout));
         }
         if (instance.bean() instanceof AlarmListener) {
@@ -601,9 +610,35 @@ final class Incarnation implements ChildInbox {
         if (suppressed != null) {
             log.warn("Entity {} could not be activated; its waiting calls fail{}", key(), suppressed, ex);
         }
-        this.mailbox.closeAndFail(
-                "the call was not executed, because the entity could not be activated: " + FailureText.withRoot(ex));
+        List<IncomingCall> calls = this.mailbox.closeAfterFirstCall(FIRST_CALL);
+        for (int i = 0; i < calls.size(); i++) {
+            IncomingCall call = calls.get(i);
+            if (call.method().equals(ChildMethods.DELETE) && !call.isExpired()) {
+                deleteUnread(call);
+                returnCalls(calls.subList(i + 1, calls.size()));
+                break;
+            }
+            if (call.replies() instanceof LocalTask task) {
+                task.drop();
+            }
+            else {
+                call.fail(ChildCallException.Reason.CHILD_STOPPED,
+                        "the call was not executed, because the entity could not be activated: "
+                                + FailureText.withRoot(ex));
+            }
+        }
         return new ExitReason.Completed();
+    }
+
+    private void deleteUnread(IncomingCall call) {
+        try {
+            this.acting.state().deleteUnread();
+            call.reply(new CallResult.Shared(null));
+        }
+        catch (InterruptedException | RuntimeException ex) {
+            call.fail(ChildCallException.Reason.CHILD_STOPPED,
+                    "the deletion was not confirmed: " + FailureText.withRoot(ex));
+        }
     }
 
     private ChildTypes.Instance create() throws Exception {

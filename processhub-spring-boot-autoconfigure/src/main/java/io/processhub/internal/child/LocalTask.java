@@ -22,7 +22,7 @@ record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allo
         CompletableFuture<Boolean> executed) implements CallReplies {
 
     /** Run the action, and return the exception that it threw or {@code null}. */
-    @Nullable Throwable run(ChildKey key, Object bean) {
+    @Nullable Throwable run(ChildKey key, Object bean, Runnable rollBack) {
         if (!this.allowed.getAsBoolean()) {
             drop();
             return null;
@@ -31,7 +31,12 @@ record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allo
             this.action.accept(bean);
             return null;
         }
+        catch (ReportedFailure ex) {
+            rollBack.run();
+            return ex.getCause();
+        }
         catch (Throwable ex) {
+            rollBack.run();
             CallFailures.log(key, this.operation, ex);
             return ex;
         }
@@ -62,6 +67,15 @@ record LocalTask(String operation, Consumer<Object> action, BooleanSupplier allo
         CallFailures.log(key, this.operation,
                 new IllegalStateException("The task was skipped, because the child's mailbox is full."));
         drop();
+    }
+
+    /** Fails a task whose action has already logged the cause. */
+    static final class ReportedFailure extends RuntimeException {
+
+        ReportedFailure(Throwable cause) {
+            super(null, cause, false, false);
+        }
+
     }
 
 }

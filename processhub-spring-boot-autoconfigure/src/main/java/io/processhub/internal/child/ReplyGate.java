@@ -2,6 +2,7 @@ package io.processhub.internal.child;
 
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -10,6 +11,7 @@ import io.processhub.ChildStateException;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.state.StateJournal.Admission;
+import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplyGate {
 
-    private final Supplier<@Nullable ConfirmedWrites> writes;
+    private final Supplier<@Nullable ChildState> state;
 
     private final InstantSource clock;
 
@@ -33,11 +35,16 @@ final class ReplyGate {
 
     /**
      * Create a gate.
-     * @param writes returns null while the incarnation has no stored state
+     * @param state returns null for a bean without stored state
      */
-    ReplyGate(Supplier<@Nullable ConfirmedWrites> writes, InstantSource clock) {
-        this.writes = writes;
+    ReplyGate(Supplier<@Nullable ChildState> state, InstantSource clock) {
+        this.state = state;
         this.clock = clock;
+    }
+
+    private @Nullable ConfirmedWrites writes() {
+        ChildState current = this.state.get();
+        return (current != null) ? current.writes() : null;
     }
 
     /** Return how many calls have ended. */
@@ -66,7 +73,7 @@ final class ReplyGate {
      * confirms the call's writes.
      */
     Ticket ticket() {
-        return new Ticket(this.writes.get(), null);
+        return new Ticket(writes(), null);
     }
 
     /**
@@ -74,19 +81,21 @@ final class ReplyGate {
      * @return the {@link Ticket} that confirms the call's writes, or {@code null} if the
      * call must not be executed and has already received a response
      */
-    @Nullable Ticket admit(IncomingCall call) {
+    @Nullable Ticket admit(IncomingCall call, ChildMethods methods) {
         IdempotencyKey key = IdempotencyKey.read(call.context());
         if (key == null) {
             return ticket();
         }
-        ConfirmedWrites writes = this.writes.get();
+        ConfirmedWrites writes = writes();
         if (writes == null) {
             call.fail(Reason.NOT_SUPPORTED,
                     "the call was not executed: an idempotency key is stored with the state, so the"
                             + " child must implement Handover and have exactly one active replica");
             return null;
         }
-        switch (writes.read((journal) -> journal.admit(key.hash(), key.sentAt(), key.retry(), this.clock.instant()))) {
+        UUID identity = key.identity(methods.stableName(call.method()));
+        switch (writes
+            .read((journal) -> journal.admit(key.hash(), identity, key.sentAt(), key.retry(), this.clock.instant()))) {
             case Admission.Execute execute -> {
                 return new Ticket(writes, execute);
             }
@@ -130,9 +139,39 @@ final class ReplyGate {
 
         private final Admission.@Nullable Execute keyed;
 
+        private volatile @Nullable Savepoint savepoint;
+
+        /** Whether only this call has used the bean since the savepoint. */
+        private volatile boolean alone;
+
+        private volatile boolean restart;
+
         private Ticket(@Nullable ConfirmedWrites writes, Admission.@Nullable Execute keyed) {
             this.writes = writes;
             this.keyed = keyed;
+        }
+
+        /**
+         * Prepare to undo the call. A child with a {@code run} method can only be
+         * restarted, so that is done only for a call with an idempotency key.
+         */
+        void begin(boolean concurrent) {
+            ChildState current = ReplyGate.this.state.get();
+            if (current != null && (!current.hasRun() || this.keyed != null)) {
+                this.alone = !concurrent && !current.hasRun();
+                this.savepoint = current.savepoint();
+            }
+        }
+
+        /** Record that other calls may run before this one ends. */
+        void suspend() {
+            this.alone = false;
+        }
+
+        /** Undo the unsaved changes of a call that has thrown an exception. */
+        void rollBack(boolean declared) {
+            Savepoint before = this.savepoint;
+            this.restart = before != null && before.rollBack(this.alone, declared);
         }
 
         /** Start writing what the call has saved so far, without waiting. */
@@ -183,14 +222,21 @@ final class ReplyGate {
          * @throws ChildStateException if they are not confirmed
          */
         void confirm() {
+            Savepoint failed = this.restart ? this.savepoint : null;
+            if (failed != null && this.alone) {
+                failed.saveEarlierChanges();
+            }
             if (this.writes != null) {
                 this.writes.confirm();
             }
             // If the replica was promoted during the call, it now has a different writer.
             // Confirm that writer's changes too.
-            ConfirmedWrites current = ReplyGate.this.writes.get();
+            ConfirmedWrites current = writes();
             if (current != null && current != this.writes) {
                 current.confirm();
+            }
+            if (failed != null) {
+                failed.restart().run();
             }
         }
 

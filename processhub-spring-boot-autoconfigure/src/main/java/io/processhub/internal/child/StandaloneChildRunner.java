@@ -511,8 +511,8 @@ public final class StandaloneChildRunner {
             Duration timeout, @Nullable String idempotencyKey) {
         OutgoingCall call = new OutgoingCall(this.key, method.id(),
                 new IncomingArguments.Serialized(this.json.writeAll(args, method.parameters()), this.json),
-                method.reply(), System.nanoTime() + timeout.toNanos(), Runnable::run,
-                (idempotencyKey != null) ? IdempotencyKey.of(method.id(), idempotencyKey).addTo(Map.of()) : Map.of());
+                method.reply(), System.nanoTime() + timeout.toNanos(), Runnable::run, (idempotencyKey != null)
+                        ? IdempotencyKey.of(method.id(), idempotencyKey, "").addTo(Map.of()) : Map.of());
         call.expect(method.exceptions());
         deliver(List.of(call.toLocal(MEMBER, this.calls.incrementAndGet(), 0, new OneReply(call))));
         return call.future().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);

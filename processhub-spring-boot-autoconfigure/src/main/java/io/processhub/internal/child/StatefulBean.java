@@ -1,6 +1,7 @@
 package io.processhub.internal.child;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -11,6 +12,7 @@ import java.util.function.Supplier;
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogText;
@@ -54,16 +56,64 @@ final class StatefulBean {
 
     /**
      * Import a serialized state into the bean.
-     * @return {@code false} if the state is unreadable and the bean chose to start
-     * without it
+     * @return the state as this version serializes it, or {@code null} if it is
+     * unreadable and the bean chose to start without it
      * @throws ChildStateException if the state is unreadable and the bean requires it
      */
-    boolean restore(byte[] newest) {
+    byte @Nullable [] restore(byte[] newest) {
         Object state = read(newest);
-        if (state != null) {
-            this.bean.importState(state);
+        if (state == null) {
+            return null;
         }
-        return state != null;
+        byte[] normalized = snapshot(() -> state);
+        this.bean.importState(state);
+        return (normalized != null) ? normalized : newest;
+    }
+
+    /**
+     * Serialize the bean's state for a comparison; return null if it has none or that
+     * fails.
+     */
+    byte @Nullable [] snapshot() {
+        return snapshot(this.bean::exportState);
+    }
+
+    private byte @Nullable [] snapshot(Supplier<Object> state) {
+        try {
+            return Optional.ofNullable(state.get())
+                .map((value) -> this.bytes.writeUnverified(this.key, value, this.type.state()))
+                .orElse(null);
+        }
+        catch (RuntimeException ex) {
+            log.debug("Failed to take a snapshot of the state of child {}.", this.key, ex);
+            return null;
+        }
+    }
+
+    /**
+     * Import an earlier snapshot, and return whether the bean then has exactly that
+     * state.
+     */
+    boolean revertTo(byte[] snapshot) {
+        try {
+            this.bean.importState(this.bytes.read(this.key, snapshot, this.type.state()));
+            return Arrays.equals(snapshot(), snapshot);
+        }
+        catch (RuntimeException ex) {
+            log.debug("Failed to revert the state of child {}.", this.key, ex);
+            return false;
+        }
+    }
+
+    /** Return whether a snapshot can be deserialized. */
+    boolean isReadable(byte[] snapshot) {
+        try {
+            this.bytes.read(this.key, snapshot, this.type.state());
+            return true;
+        }
+        catch (ChildStateException ex) {
+            return false;
+        }
     }
 
     /**
@@ -80,7 +130,9 @@ final class StatefulBean {
                         + this.type.state().getTypeName() + ": "
                         + FailureText.of((ex.getCause() != null) ? ex.getCause() : ex)
                         + ". The checkpoint is retained. Deploy a version that can read it. To discard it, override "
-                        + "beginsWithout() to return true, or stop the child and start it again", ex);
+                        + "beginsWithout() to return true, or "
+                        + (EntityKeys.isEntity(this.key) ? "call deleteEntity" : "stop the child and start it again"),
+                        ex);
             }
             log.warn("Child {} is starting without its unreadable checkpoint because beginsWithout returned true: {}",
                     this.key, ex.getMessage());

@@ -41,6 +41,9 @@ final class LocalChild {
 
     private final long startId;
 
+    /** Whether the record has changed since it was created. */
+    private final boolean resumed;
+
     private RestartPolicy policy;
 
     private @Nullable RestartHistory history;
@@ -95,6 +98,7 @@ final class LocalChild {
         this.revision = row.revision();
         this.args = row.spec().args();
         this.startId = row.startId();
+        this.resumed = row.version() != 1;
         this.claim = claim;
         this.startEpoch = claim.epoch();
         this.policy = policy;
@@ -197,7 +201,7 @@ final class LocalChild {
 
     /** Return the action that starts the child's thread. */
     Effect.StartChild start() {
-        return new Effect.StartChild(this.spec, current(), this.startId);
+        return new Effect.StartChild(this.spec, current(), this.startId, this.resumed || this.incarnation > 1);
     }
 
     /** Return the action that stops the child's thread. */

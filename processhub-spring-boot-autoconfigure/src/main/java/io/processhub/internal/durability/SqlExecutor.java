@@ -174,14 +174,15 @@ public final class SqlExecutor {
         if (!(failure instanceof SQLException error)) {
             return FailureText.withRoot(failure);
         }
-        String message = String.valueOf(error.getMessage());
+        String message = Objects.toString(error.getMessage(), error.toString());
         if (error.getErrorCode() == Dialect.KEY_COLLISION) {
             return SchemaCheck.COLLISION;
         }
         if (SqlFailure.of(error) == SqlFailure.CONFLICT) {
             return "another transaction has locked or changed the row (" + message + ")";
         }
-        String root = String.valueOf(NestedExceptionUtils.getMostSpecificCause(error).getMessage());
+        Throwable cause = NestedExceptionUtils.getMostSpecificCause(error);
+        String root = Objects.toString(cause.getMessage(), cause.toString());
         return message.contains(root) ? message : message + " (" + root + ")";
     }
 

@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.processhub.ProcessHubEvent;
+import io.processhub.StateLostEvent;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,7 +95,12 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
         }
     }
 
-    private void publish(ProcessHubEvent event) {
+    @Override
+    public void stateLost(StateLostEvent event) {
+        this.events.add(() -> publish(event));
+    }
+
+    private void publish(Object event) {
         try {
             this.context.publishEvent((this.hubId == null) ? event : new PayloadApplicationEvent<>(this.hubId, event));
         }
@@ -107,7 +113,7 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
      * Log a listener's failure. Only the first failure includes the stack trace, because
      * a listener tends to fail for every child.
      */
-    private void warn(ProcessHubEvent event, Throwable failure) {
+    private void warn(Object event, Throwable failure) {
         if (this.failed) {
             log.warn("A listener failed to handle {}: {}", event, failure.toString());
             return;

@@ -3,6 +3,7 @@ package io.processhub.internal.event;
 import java.util.function.Consumer;
 
 import io.processhub.ProcessHubEvent;
+import io.processhub.StateLostEvent;
 
 /**
  * Receives the events of a hub. Called from any thread, including the hub's loop, and
@@ -20,6 +21,10 @@ public interface HubListener extends Consumer<ProcessHubEvent> {
         return true;
     }
 
+    /** Receive the report of a lost state. */
+    default void stateLost(StateLostEvent event) {
+    }
+
     /** Return a listener that notifies this listener and then the given one. */
     default HubListener and(HubListener other) {
         HubListener first = this;
@@ -29,6 +34,12 @@ public interface HubListener extends Consumer<ProcessHubEvent> {
             public void accept(ProcessHubEvent event) {
                 first.accept(event);
                 other.accept(event);
+            }
+
+            @Override
+            public void stateLost(StateLostEvent event) {
+                first.stateLost(event);
+                other.stateLost(event);
             }
 
             @Override

@@ -152,6 +152,8 @@ final class HubRun {
 
     private final HubTimer timer;
 
+    private final StateMaintenance maintenance;
+
     private final ChildTimers childTimers;
 
     private final StateStore store;
@@ -207,11 +209,12 @@ final class HubRun {
         // epochs and in the records of stopped children.
         MonotonicClock clock = new MonotonicClock(cluster.time());
         this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
-        Checkpoints checkpoints = new Checkpoints(states);
+        Checkpoints checkpoints = new Checkpoints(states, listener::stateLost);
         ShutdownFlag leaving = new ShutdownFlag();
         this.threads = new ChildThreads(new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls,
                 guardedObserver, this.calls::merge, this::onChildInput, listener, strategies, leaving,
                 new ExecutionMonitor(execution), this.childTimers, this::isUpgraded), this::isClaimed);
+        this.maintenance = new StateMaintenance(this.threads, checkpoints, types);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
@@ -223,6 +226,11 @@ final class HubRun {
         this.loop = new HubLoop(this.hubId, this.coordinator, (effects) -> {
             updateQuorumGuard(guard);
             performer.executeAll(effects);
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.ScanMap scan) {
+                    this.maintenance.expire(scan.expiredBefore());
+                }
+            }
         }, clock);
         this.schedules = new ScheduleReconciler(self.application(), this.coordinator::members, this.view, this.requests,
                 this::isReady);
@@ -316,6 +324,8 @@ final class HubRun {
             post(new CoordinatorInput.Received(new Message.Goodbye(before)));
         }
         this.threads.open();
+        this.maintenance.open();
+        this.timer.add("check the stored states", this.maintenance);
         this.timer.add("fire alarms and passivate entities", this.childTimers);
         this.loop.start();
         this.entities.open(this::isReady);
@@ -419,6 +429,7 @@ final class HubRun {
         }
         this.entities.close();
         this.timer.close();
+        this.maintenance.close();
         this.loop.stop();
         if (!this.coordinator.hasEnded()) {
             this.drain.sayGoodbye(this.coordinator.members(), this.cluster);
@@ -548,6 +559,7 @@ final class HubRun {
         @Override
         public void nodesChanged(String self, List<String> nodes, int protocol) {
             HubRun.this.upgraded = protocol >= Message.ENTITY_PROTOCOL;
+            HubRun.this.maintenance.nodesChanged(nodes);
             post(new CoordinatorInput.NodesChanged(self, nodes, protocol));
         }
 
@@ -559,6 +571,10 @@ final class HubRun {
         @Override
         public void received(Message message) {
             switch (message) {
+                case Message.Hello hello -> {
+                    HubRun.this.maintenance.introduced(hello.member().node());
+                    post(new CoordinatorInput.Received(hello));
+                }
                 case CallMessage call -> calls().receive(call);
                 case Message.Operate command -> operatorCommands().receive(command);
                 case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);

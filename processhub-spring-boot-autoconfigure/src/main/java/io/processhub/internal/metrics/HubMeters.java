@@ -206,6 +206,8 @@ public final class HubMeters implements MeterBinder {
         checkpoints(registry, tags, "written", CheckpointCounts::written);
         checkpoints(registry, tags, "refused", CheckpointCounts::refused);
         checkpoints(registry, tags, "failed", CheckpointCounts::failed);
+        losses(registry, tags, "no-copy", CheckpointCounts::missing);
+        losses(registry, tags, "conflict", CheckpointCounts::conflicts);
         writes(registry, tags, "succeeded", WriteMonitor.Status::succeeded);
         writes(registry, tags, "failed", WriteMonitor.Status::failed);
         time("processhub.store.pending", (hub) -> hub.vitals().writes().pending(),
@@ -237,6 +239,13 @@ public final class HubMeters implements MeterBinder {
         counter("processhub.checkpoints", this.hub, (hub) -> count.applyAsDouble(hub.checkpoints()),
                 "Checkpoints of this member's children")
             .tags(tags.and("outcome", outcome))
+            .register(registry);
+    }
+
+    private void losses(MeterRegistry registry, Tags tags, String cause, ToDoubleFunction<CheckpointCounts> count) {
+        counter("processhub.state.lost", this.hub, (hub) -> count.applyAsDouble(hub.checkpoints()),
+                "Losses of stored state that this member detected")
+            .tags(tags.and("cause", cause))
             .register(registry);
     }
 

@@ -95,8 +95,14 @@ public sealed interface Effect {
      *
      * @param startId the ID of the request that started the child (see
      * {@link io.processhub.ChildRecord#startId()})
+     * @param resumed whether the child may have run before
      */
-    record StartChild(ChildSpec spec, Claim claim, long startId) implements Effect {
+    record StartChild(ChildSpec spec, Claim claim, long startId, boolean resumed) implements Effect {
+
+        public StartChild(ChildSpec spec, Claim claim, long startId) {
+            this(spec, claim, startId, false);
+        }
+
     }
 
     /**

@@ -16,11 +16,6 @@ public sealed interface StateCommand {
      */
     @Nullable StoredState apply(@Nullable StoredState current);
 
-    /** Return the part of the resulting state that the sender needs. */
-    default StoredState response(StoredState after) {
-        return after;
-    }
-
     /** Return the approximate serialized size in bytes. */
     default int size() {
         return 64;
@@ -47,16 +42,15 @@ public sealed interface StateCommand {
      * Writes a state unless the stored one is at least as new. Returns the resulting
      * epoch and version.
      */
-    record Save(ChildKey key, StoredState state) implements StateCommand {
+    record Save(ChildKey key, StoredState state, Lineage lineage) implements StateCommand {
+
+        public Save(ChildKey key, StoredState state) {
+            this(key, state, Lineage.UNKNOWN);
+        }
 
         @Override
         public StoredState apply(@Nullable StoredState current) {
             return this.state.over(current);
-        }
-
-        @Override
-        public StoredState response(StoredState after) {
-            return new StoredState(after.startId(), after.epoch(), after.version(), null);
         }
 
         @Override
@@ -67,8 +61,28 @@ public sealed interface StateCommand {
 
     }
 
-    /** Deletes the state, unless a claim with a higher epoch has opened it. */
-    record Forget(ChildKey key, long epoch) implements StateCommand {
+    /**
+     * Deletes the state, unless a claim with a higher epoch has opened it.
+     *
+     * @param deletedBefore the cluster time up to which deletions of entities may be
+     * forgotten
+     */
+    record Forget(ChildKey key, long epoch, long deletedBefore) implements StateCommand {
+
+        public Forget(ChildKey key, long epoch) {
+            this(key, epoch, 0);
+        }
+
+        /**
+         * Return a command that only reads, in a form that earlier versions understand.
+         */
+        public static Forget check(ChildKey key) {
+            return new Forget(key, -1);
+        }
+
+        boolean isCheck() {
+            return this.epoch < 0;
+        }
 
         @Override
         public @Nullable StoredState apply(@Nullable StoredState current) {

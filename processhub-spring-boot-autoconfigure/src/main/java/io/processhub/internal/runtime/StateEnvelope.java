@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.UUID;
 
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A state without an alarm or replies is stored unchanged, as in earlier versions.
  * Otherwise the bytes are: {@link #MAGIC}, the alarm time, {@link #evictedUpTo}, the
- * state, and the replies from oldest to newest.
+ * state, and the replies from oldest to newest. The identities of the replies follow at
+ * the end, where earlier versions ignore them.
  */
 public final class StateEnvelope {
 
@@ -60,8 +62,14 @@ public final class StateEnvelope {
      * @param sentAt when the caller first sent the call, by the caller's clock
      * @param receivedAt when the call began, by the child's clock
      * @param reply the encoded reply; null until the call has ended
+     * @param identity identifies the key, the method and the user independently of class
+     * names; null if an earlier version sent or stored the call
      */
-    public record Receipt(long sentAt, long receivedAt, byte @Nullable [] reply) {
+    public record Receipt(long sentAt, long receivedAt, byte @Nullable [] reply, @Nullable UUID identity) {
+
+        public Receipt(long sentAt, long receivedAt, byte @Nullable [] reply) {
+            this(sentAt, receivedAt, reply, null);
+        }
 
         int size() {
             return (this.reply != null) ? this.reply.length : 0;
@@ -91,6 +99,13 @@ public final class StateEnvelope {
                 envelope.receipts.put(key, receipt);
                 envelope.receiptBytes += receipt.size();
             }
+            if (in.available() > 0) {
+                for (Map.Entry<UUID, Receipt> entry : envelope.receipts.entrySet()) {
+                    Receipt receipt = entry.getValue();
+                    entry.setValue(new Receipt(receipt.sentAt(), receipt.receivedAt(), receipt.reply(),
+                            in.readBoolean() ? new UUID(in.readLong(), in.readLong()) : null));
+                }
+            }
             return envelope;
         }
         catch (IOException ex) {
@@ -102,6 +117,22 @@ public final class StateEnvelope {
     public static @Nullable Instant alarmOf(byte @Nullable [] stored) {
         boolean readable = stored != null && hasMagic(stored) && stored.length >= MAGIC.length + Long.BYTES;
         return readable ? instant(ByteBuffer.wrap(stored).getLong(MAGIC.length)) : null;
+    }
+
+    /**
+     * Return whether two stored values differ at most in their replies, without decoding
+     * those.
+     */
+    static boolean haveSameState(byte @Nullable [] one, byte @Nullable [] other) {
+        return one != null && other != null && Objects.equals(alarmOf(one), alarmOf(other))
+                && stateIn(one).equals(stateIn(other));
+    }
+
+    private static ByteBuffer stateIn(byte[] stored) {
+        ByteBuffer all = ByteBuffer.wrap(stored);
+        int start = MAGIC.length + 2 * Long.BYTES + Integer.BYTES;
+        return (hasMagic(stored) && stored.length >= start)
+                ? all.slice(start, Math.clamp(all.getInt(start - Integer.BYTES), 0, stored.length - start)) : all;
     }
 
     private static boolean hasMagic(byte[] bytes) {
@@ -139,11 +170,25 @@ public final class StateEnvelope {
                 out.writeLong(entry.getValue().receivedAt());
                 write(out, entry.getValue().reply());
             }
+            if (this.receipts.values().stream().anyMatch((receipt) -> receipt.identity() != null)) {
+                writeIdentities(out);
+            }
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }
         return bytes.toByteArray();
+    }
+
+    private void writeIdentities(DataOutputStream out) throws IOException {
+        for (Receipt receipt : this.receipts.values()) {
+            UUID identity = receipt.identity();
+            out.writeBoolean(identity != null);
+            if (identity != null) {
+                out.writeLong(identity.getMostSignificantBits());
+                out.writeLong(identity.getLeastSignificantBits());
+            }
+        }
     }
 
     private static void write(DataOutputStream out, byte @Nullable [] bytes) throws IOException {
@@ -185,6 +230,24 @@ public final class StateEnvelope {
     /** Replace the alarm. The time is rounded up, so that the alarm is never early. */
     public void setAlarm(@Nullable Instant time) {
         this.alarm = (time != null) ? time.plusNanos(999_999).toEpochMilli() : NONE;
+    }
+
+    /**
+     * Return the key under which a call's receipt is or will be stored. That is the hash
+     * by which earlier versions look it up, unless another user's call occupies that
+     * hash.
+     */
+    public UUID keyOf(UUID hash, @Nullable UUID identity) {
+        if (identity == null) {
+            return hash;
+        }
+        for (Map.Entry<UUID, Receipt> entry : this.receipts.entrySet()) {
+            if (identity.equals(entry.getValue().identity()) || identity.equals(entry.getKey())) {
+                return entry.getKey();
+            }
+        }
+        Receipt occupant = this.receipts.get(hash);
+        return (occupant == null || occupant.identity() == null) ? hash : identity;
     }
 
     public @Nullable Receipt receipt(UUID key) {

@@ -14,7 +14,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
-import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  * command is therefore sent immediately, and many moving children share one operation. A
  * batch whose response is lost delays the next one only for a limited time. This class is
  * thread-safe and never blocks.
+ *
+ * @param <R> the type of the responses
  */
-public final class StateQueue {
+public final class StateQueue<R> {
 
     /**
      * The maximum size of a batch, so that one batch does not block its Hazelcast
@@ -40,9 +41,9 @@ public final class StateQueue {
 
     private final Duration batchTimeout;
 
-    private final Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> map;
+    private final Function<List<StateCommand>, CompletionStage<Map<ChildKey, R>>> map;
 
-    private final Queue<Call> waiting = new ArrayDeque<>();
+    private final Queue<Call<R>> waiting = new ArrayDeque<>();
 
     private boolean busy;
 
@@ -52,21 +53,20 @@ public final class StateQueue {
      * @param map executes commands, at most one per child, and returns the responses by
      * child
      */
-    public StateQueue(Duration batchTimeout,
-            Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> map) {
+    public StateQueue(Duration batchTimeout, Function<List<StateCommand>, CompletionStage<Map<ChildKey, R>>> map) {
         this.batchTimeout = batchTimeout;
         this.map = map;
     }
 
-    private record Call(StateCommand command, CompletableFuture<@Nullable StoredState> answer) {
+    private record Call<R>(StateCommand command, CompletableFuture<@Nullable R> answer) {
     }
 
     /**
      * Queue a command. The result is the state after it, or {@code null} if there is
      * none.
      */
-    public CompletableFuture<@Nullable StoredState> send(StateCommand command) {
-        Call call = new Call(command, new CompletableFuture<>());
+    public CompletableFuture<@Nullable R> send(StateCommand command) {
+        Call<R> call = new Call<>(command, new CompletableFuture<>());
         synchronized (this.waiting) {
             this.waiting.add(call);
             if (this.busy) {
@@ -79,7 +79,7 @@ public final class StateQueue {
     }
 
     private void sendNext() {
-        Map<ChildKey, Call> batch = next();
+        Map<ChildKey, Call<R>> batch = next();
         if (!batch.isEmpty()) {
             CompletableFuture<Void> turn = new CompletableFuture<>();
             turn.completeOnTimeout(null, this.batchTimeout.toNanos(), TimeUnit.NANOSECONDS).thenRun(this::sendNext);
@@ -87,11 +87,11 @@ public final class StateQueue {
         }
     }
 
-    private Map<ChildKey, Call> next() {
-        Map<ChildKey, Call> batch = new LinkedHashMap<>();
+    private Map<ChildKey, Call<R>> next() {
+        Map<ChildKey, Call<R>> batch = new LinkedHashMap<>();
         int bytes = 0;
         synchronized (this.waiting) {
-            Call call = this.waiting.peek();
+            Call<R> call = this.waiting.peek();
             while (call != null && bytes < MAX_BATCH_BYTES && batch.size() < MAX_COMMANDS
                     && !batch.containsKey(call.command().key())) {
                 batch.put(call.command().key(), this.waiting.remove());
@@ -107,7 +107,7 @@ public final class StateQueue {
      * Send a batch. If it fails, except by timeout, retry each command separately, so
      * that one unreadable state does not affect the other children.
      */
-    private CompletionStage<?> send(Collection<Call> calls) {
+    private CompletionStage<?> send(Collection<Call<R>> calls) {
         List<StateCommand> commands = calls.stream().map(Call::command).toList();
         return this.map.apply(commands).whenComplete((states, failure) -> {
             if (failure == null) {

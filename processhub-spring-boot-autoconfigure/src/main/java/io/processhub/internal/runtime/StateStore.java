@@ -1,5 +1,6 @@
 package io.processhub.internal.runtime;
 
+import java.time.Instant;
 import java.util.Collections;
 import java.util.concurrent.CompletionStage;
 
@@ -22,7 +23,44 @@ public interface StateStore {
      * Read the latest state, and reject subsequent writes with lower epochs.
      * @return the current state; if its epoch is higher, the claim has been rejected
      */
-    CompletionStage<StoredState> open(StateClaim claim);
+    CompletionStage<StateCopy> open(StateClaim claim);
+
+    /** Return the lineage of a history that begins now on this member. */
+    default Lineage newLineage(boolean leased) {
+        return Lineage.UNKNOWN;
+    }
+
+    /**
+     * Read the entry of a running instance, possibly without its bytes.
+     * @return the entry, or {@code null} if the store has lost it
+     */
+    default CompletionStage<@Nullable StateCopy> check(StateClaim claim) {
+        return open(claim).thenApply((entry) -> entry);
+    }
+
+    /**
+     * Return whether this member has lost all in-memory copies of the part of the store
+     * that holds a child.
+     */
+    default boolean hasLostPartitionOf(ChildKey key) {
+        return false;
+    }
+
+    /**
+     * Notify a listener whenever a part of the store that is not durable is lost.
+     * @return ends the subscription
+     */
+    default Runnable onPartitionLost(Runnable listener) {
+        return () -> {
+        };
+    }
+
+    /**
+     * Remove this member's records of entities that were deleted before a time. This
+     * method blocks.
+     */
+    default void purgeDeletions(Instant before) {
+    }
 
     /**
      * Write a state, unless the stored state is at least as new.

@@ -9,6 +9,8 @@ package io.processhub.internal.state;
  * @param refused the checkpoints that were rejected because a newer claim owns the child
  * or because they could not be serialized
  * @param failed the write attempts that failed or timed out; each is retried
+ * @param missing the reports of states of which no copy was left
+ * @param conflicts the reports of changes that a merge discarded
  */
-public record CheckpointCounts(long taken, long written, long refused, long failed) {
+public record CheckpointCounts(long taken, long written, long refused, long failed, long missing, long conflicts) {
 }

@@ -10,9 +10,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
+import io.processhub.StateLostEvent;
 import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,8 @@ public final class CheckpointWriter {
     private final Checkpoints checkpoints;
 
     private final WritePermit permit;
+
+    private volatile Lineage lineage = Lineage.UNKNOWN;
 
     private volatile BooleanSupplier allowed = () -> false;
 
@@ -104,6 +109,85 @@ public final class CheckpointWriter {
         return (this.newest == null && this.writtenVersion > version) ? this.written : this.newest;
     }
 
+    /**
+     * Adopt the entry that a child has loaded, before {@link #begin}. A writer that
+     * remains from before a restart keeps its lineage if the child continues from its
+     * checkpoint.
+     */
+    public synchronized void opened(StateCopy entry) {
+        if (this.newest == null && this.writtenVersion <= entry.version()) {
+            this.lineage = entry.lineage();
+            this.written = entry.bytes();
+            this.writtenVersion = entry.version();
+        }
+    }
+
+    /** Mark all further writes as the deletion of the entity. */
+    public synchronized void deleting() {
+        this.lineage = this.lineage.deleted(this.store.newLineage(false).origin());
+    }
+
+    /** Return a stage that reports whether another instance has deleted the entity. */
+    public CompletionStage<Boolean> isDeletedElsewhere() {
+        return check().thenApply((entry) -> entry != null && this.lineage.predates(entry.lineage().deletedAt()));
+    }
+
+    private CompletionStage<@Nullable StateCopy> check() {
+        return this.store.check(this.claim).whenComplete((entry, _) -> {
+            if (entry != null && entry.discarded()) {
+                this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
+            }
+        });
+    }
+
+    /**
+     * Compare the store with what this writer last read or wrote. Fence the child if its
+     * state has been replaced, and write the state again if the store has lost it.
+     */
+    public CompletionStage<?> verify() {
+        byte[] known;
+        long knownVersion;
+        StateClaim writer;
+        synchronized (this) {
+            known = this.written;
+            knownVersion = this.writtenVersion;
+            writer = this.claim.with(this.lineage);
+        }
+        return check().thenCompose((entry) -> {
+            long epoch = this.claim.epoch();
+            boolean intact = entry != null && entry.isOpenedBy(epoch, writer.lineage())
+                    && entry.version() >= knownVersion;
+            if (!intact && entry != null && (entry.epoch() > epoch || known == null)) {
+                supersede(Math.max(epoch, entry.epoch()));
+            }
+            else if (!intact && known != null && isOpen()) {
+                return this.store.save(writer, knownVersion, known).thenAccept((stamp) -> {
+                    if (stamp.epoch() != epoch) {
+                        supersede(stamp.epoch());
+                    }
+                });
+            }
+            return CompletableFuture.allOf();
+        });
+    }
+
+    /** Run {@link #verify()}, and return whether it completed in time. */
+    public boolean awaitVerified(Duration timeout) throws InterruptedException {
+        CompletableFuture<?> verified = verify().toCompletableFuture();
+        awaitResponse(verified, timeout);
+        return verified.isDone() && !verified.isCompletedExceptionally();
+    }
+
+    private synchronized boolean isOpen() {
+        return !this.closed && !this.refused;
+    }
+
+    private void supersede(long epoch) {
+        if (isOpen()) {
+            this.onSuperseded.accept(epoch);
+        }
+    }
+
     /** Queue a checkpoint, replacing any that has not been written yet. */
     public synchronized void put(byte[] state) {
         this.newest = state;
@@ -140,11 +224,12 @@ public final class CheckpointWriter {
         if (this.refused) {
             return "a newer claim owns the state";
         }
-        if (failure != null) {
-            return FailureText.withRoot(failure);
+        String cause = (failure != null) ? FailureText.withRoot(failure) : null;
+        if (this.writing) {
+            return "the store did not confirm it within " + timeout.toMillis() + " ms (processhub.save-timeout)"
+                    + ((cause != null) ? ": " + cause : "");
         }
-        return this.writing ? "the store did not respond within " + timeout.toMillis() + " ms (processhub.save-timeout)"
-                : "the child has ended or its member lost its lease";
+        return (cause != null) ? cause : "the child was stopped or replaced before the store responded";
     }
 
     /** Wait until every queued state is written; return whether it is. */
@@ -244,12 +329,14 @@ public final class CheckpointWriter {
         byte[] state;
         long attempt;
         long confirms;
+        StateClaim writer;
         synchronized (this) {
+            writer = this.claim.with(this.lineage);
             state = Objects.requireNonNull(this.newest);
             attempt = ++this.version;
             confirms = hasUnconfirmed() ? this.sequence : 0;
         }
-        return submit(attempt, state, confirms > 0).handle((stamp, failure) -> {
+        return submit(writer, attempt, state, confirms > 0).handle((stamp, failure) -> {
             this.lastFailure = failure;
             if (failure != null) {
                 this.checkpoints.failed(this.claim, failure);
@@ -259,10 +346,9 @@ public final class CheckpointWriter {
         });
     }
 
-    private CompletionStage<StateStore.Stamp> submit(long attempt, byte[] state, boolean confirm) {
+    private CompletionStage<StateStore.Stamp> submit(StateClaim writer, long attempt, byte[] state, boolean confirm) {
         try {
-            return confirm ? this.store.confirm(this.claim, attempt, state)
-                    : this.store.save(this.claim, attempt, state);
+            return confirm ? this.store.confirm(writer, attempt, state) : this.store.save(writer, attempt, state);
         }
         catch (RuntimeException ex) {
             return CompletableFuture.failedFuture(ex);

@@ -5,11 +5,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
+import io.processhub.StateLostEvent;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateStore;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -46,7 +50,21 @@ public final class Checkpoints {
 
     private final LongAdder failed = new LongAdder();
 
+    private final LongAdder missing = new LongAdder();
+
+    private final LongAdder conflicts = new LongAdder();
+
+    private final LogRateLimiter lossWarnings = new LogRateLimiter();
+
+    private final Consumer<StateLostEvent> losses;
+
     public Checkpoints(StateSettings settings) {
+        this(settings, (_) -> {
+        });
+    }
+
+    public Checkpoints(StateSettings settings, Consumer<StateLostEvent> losses) {
+        this.losses = losses;
         this.settings = settings;
         this.bytes = new StateCodec(settings.serializer(), settings.maxStateSize());
     }
@@ -99,6 +117,34 @@ public final class Checkpoints {
         log.debug("Failed to write the state of child {}; will retry.", claim.key(), failure);
     }
 
+    /**
+     * Log, count and publish the loss of a state.
+     * @param key the child, or {@code null} for an unknown set of passivated entities
+     */
+    public void lost(@Nullable ChildKey key, StateLostEvent.Cause cause) {
+        boolean conflict = cause == StateLostEvent.Cause.CONFLICT;
+        (conflict ? this.conflicts : this.missing).increment();
+        String subject = (key != null) ? "child " + key : "some passivated entities";
+        String suppressed = this.lossWarnings.next(cause + " " + (key != null), System.nanoTime());
+        if (suppressed == null) {
+            log.debug("Lost state of {}: {}", subject, cause);
+        }
+        else if (conflict) {
+            log.warn(
+                    "The state of {} differed between the sides of a network partition{}. One state was kept, and"
+                            + " changes to the other may be lost. To prevent this, use a quorum strategy"
+                            + " (processhub.partition-tolerance.strategy) and processhub.durability.store.",
+                    subject, suppressed);
+        }
+        else {
+            log.warn("Any saved state of {} is lost, because all members that held it are down or unreachable{}."
+                    + " Calls that need it find an empty state. It is restored if one of them was only disconnected. To keep more copies,"
+                    + " set processhub.cluster.backups, processhub.cluster.zone or processhub.durability.store.",
+                    subject, suppressed);
+        }
+        this.losses.accept(new StateLostEvent(key, cause));
+    }
+
     void taken() {
         this.taken.increment();
     }
@@ -116,7 +162,8 @@ public final class Checkpoints {
     }
 
     public CheckpointCounts counts() {
-        return new CheckpointCounts(this.taken.sum(), this.written.sum(), this.refused.sum(), this.failed.sum());
+        return new CheckpointCounts(this.taken.sum(), this.written.sum(), this.refused.sum(), this.failed.sum(),
+                this.missing.sum(), this.conflicts.sum());
     }
 
 }

@@ -1,6 +1,7 @@
 package io.processhub.internal.state;
 
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,8 +22,10 @@ import io.processhub.internal.runtime.ConditionalEntityStore;
 import io.processhub.internal.runtime.ConditionalEntityStore.Expected;
 import io.processhub.internal.runtime.ConditionalEntityStore.Replace;
 import io.processhub.internal.runtime.ConditionalEntityStore.Write;
+import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.runtime.WriteMonitor;
@@ -84,9 +87,41 @@ public final class DurableStateStore implements StateStore {
     }
 
     @Override
-    public CompletionStage<StoredState> open(StateClaim claim) {
-        return EntityKeys.isEntity(claim.key()) ? this.entityQueue.send(new StateCommand.Open(claim))
-            .thenApply((after) -> entityResponse(claim, after, this.writer)) : this.memory.open(claim);
+    public CompletionStage<StateCopy> open(StateClaim claim) {
+        return EntityKeys.isEntity(claim.key())
+                ? this.entityQueue.send(new StateCommand.Open(claim))
+                    .thenApply((after) -> StateCopy.of(entityResponse(claim, after, this.writer)))
+                : this.memory.open(claim);
+    }
+
+    @Override
+    public Lineage newLineage(boolean leased) {
+        return this.memory.newLineage(leased);
+    }
+
+    @Override
+    public CompletionStage<@Nullable StateCopy> check(StateClaim claim) {
+        if (!EntityKeys.isEntity(claim.key())) {
+            return this.memory.check(claim);
+        }
+        return this.entityQueue.send(StateCommand.Forget.check(claim.key())).thenApply((row) -> {
+            // The database loses nothing, so a row that is missing or empty has been
+            // deleted.
+            boolean deleted = row == null || !StateCopy.of(row).hasContent();
+            StoredState response = entityResponse(claim, (row != null && row.epoch() >= claim.epoch()) ? row : null,
+                    this.writer);
+            return StateCopy.of(response, deleted ? Lineage.UNKNOWN.deleted(0) : Lineage.UNKNOWN);
+        });
+    }
+
+    @Override
+    public Runnable onPartitionLost(Runnable listener) {
+        return this.nonDurable.onPartitionLost(listener);
+    }
+
+    @Override
+    public void purgeDeletions(Instant before) {
+        this.nonDurable.purgeDeletions(before);
     }
 
     @Override

@@ -34,9 +34,9 @@ final class DurableWriteQueue {
 
     private final Set<ChildKey> failed = ConcurrentHashMap.newKeySet();
 
-    private final StateQueue regular;
+    private final StateQueue<StoredState> regular;
 
-    private final StateQueue retries;
+    private final StateQueue<StoredState> retries;
 
     /**
      * Create an empty queue.
@@ -47,13 +47,13 @@ final class DurableWriteQueue {
                 Threads.virtual("processhub-store"));
         Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> send = (batch) -> CompletableFuture
             .supplyAsync(() -> store.apply(batch), threads);
-        this.regular = new StateQueue(MAX_WAIT, send);
-        this.retries = new StateQueue(MAX_WAIT, send);
+        this.regular = new StateQueue<>(MAX_WAIT, send);
+        this.retries = new StateQueue<>(MAX_WAIT, send);
     }
 
     /** Queue a command. The result is the state after it, if there is one. */
     CompletableFuture<@Nullable StoredState> send(StateCommand command) {
-        StateQueue queue = this.failed.remove(command.key()) ? this.retries : this.regular;
+        StateQueue<StoredState> queue = this.failed.remove(command.key()) ? this.retries : this.regular;
         return queue.send(command).whenComplete((_, failure) -> {
             if (failure != null) {
                 // Children that never write again would otherwise stay in the set.

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -31,10 +32,10 @@ public final class SingleStateStore implements StateStore {
     }
 
     @Override
-    public synchronized CompletionStage<StoredState> open(StateClaim claim) {
+    public synchronized CompletionStage<StateCopy> open(StateClaim claim) {
         StoredState opened = StoredState.opened(this.state, claim.startId(), claim.epoch());
         this.state = opened;
-        return CompletableFuture.completedFuture(opened);
+        return CompletableFuture.completedFuture(StateCopy.of(opened));
     }
 
     @Override

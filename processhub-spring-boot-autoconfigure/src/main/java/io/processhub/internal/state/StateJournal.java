@@ -48,6 +48,17 @@ public final class StateJournal {
     /** The value of {@link #changes} after the latest change of the alarm. */
     private long lastAlarmChange;
 
+    /** The value of {@link #changes} after the latest change of the state. */
+    private long lastStateChange;
+
+    /**
+     * What the bean exports while it has no unsaved changes. It differs from the stored
+     * state if another version of the application wrote that state.
+     */
+    private byte @Nullable [] baseline;
+
+    private boolean deleted;
+
     private boolean staged;
 
     /**
@@ -58,6 +69,7 @@ public final class StateJournal {
 
     public StateJournal(byte @Nullable [] stored) {
         this.envelope = StateEnvelope.decode(stored);
+        this.baseline = state();
     }
 
     /** What to do with a call that has an idempotency key. */
@@ -101,6 +113,41 @@ public final class StateJournal {
         return this.changes;
     }
 
+    /** Record what the bean exports directly after its state was loaded. */
+    public void loaded(byte @Nullable [] exported) {
+        if (this.lastStateChange == 0) {
+            this.baseline = Arrays.equals(exported, state()) ? state() : exported;
+        }
+    }
+
+    /** Return whether an exported state has changes that have not been saved. */
+    public boolean isUnsaved(byte[] exported) {
+        return !this.deleted && !Arrays.equals(exported, this.baseline);
+    }
+
+    public boolean isDeleted() {
+        return this.deleted;
+    }
+
+    public boolean isStateSavedSince(long changesBefore) {
+        return this.lastStateChange > changesBefore;
+    }
+
+    /**
+     * Undo what a failed call or callback did to the alarm. If it saved no state either,
+     * it counts as having changed nothing, so a retry executes it again.
+     */
+    public void restoreAlarm(long changesBefore, @Nullable Instant alarm) {
+        if (isAlarmReplacedSince(changesBefore) && !this.deleted) {
+            setAlarm(alarm);
+            if (!isStateSavedSince(changesBefore)) {
+                this.changes = changesBefore;
+                this.lastStaged = changesBefore;
+                this.lastAlarmChange = changesBefore;
+            }
+        }
+    }
+
     /** Replace the state without requiring a confirmation; return the bytes to write. */
     public byte[] checkpoint(byte[] state) {
         setState(state);
@@ -114,7 +161,7 @@ public final class StateJournal {
      * @return the bytes to write, or {@code null} if nothing has changed
      */
     public byte @Nullable [] export(byte @Nullable [] state) {
-        if (state != null && !Arrays.equals(state, state())) {
+        if (state != null && isUnsaved(state)) {
             return checkpoint(state);
         }
         return (this.unwrittenReceipts && !isEmpty()) ? encode() : null;
@@ -131,6 +178,8 @@ public final class StateJournal {
             this.cutShort.clear();
         }
         this.envelope.setState(state);
+        this.baseline = state;
+        this.lastStateChange = this.changes + 1;
     }
 
     /** Replace the alarm, or cancel it if the time is null. */
@@ -161,6 +210,7 @@ public final class StateJournal {
 
     public void delete() {
         this.envelope.clear();
+        this.deleted = true;
         stage();
     }
 
@@ -195,7 +245,8 @@ public final class StateJournal {
      * @param sentAt when the caller first sent it, by the caller's clock
      * @param retry whether the hub has sent it before
      */
-    public Admission admit(UUID key, long sentAt, boolean retry, Instant now) {
+    public Admission admit(UUID hash, @Nullable UUID identity, long sentAt, boolean retry, Instant now) {
+        UUID key = this.envelope.keyOf(hash, identity);
         if (this.running.contains(key)) {
             return new Admission.InProgress();
         }
@@ -212,7 +263,7 @@ public final class StateJournal {
         // Record the key before the call executes. A write during the call may store the
         // call's changes, and must then also store the key, so that a retry does not
         // repeat them.
-        this.envelope.putReceipt(key, new Receipt(sentAt, now.toEpochMilli(), null));
+        this.envelope.putReceipt(key, new Receipt(sentAt, now.toEpochMilli(), null, identity));
         this.running.add(key);
         this.cutShort.remove(key);
         return new Admission.Execute(key, this.changes);
@@ -238,7 +289,7 @@ public final class StateJournal {
             }
             return null;
         }
-        this.envelope.putReceipt(call.key(), new Receipt(begun.sentAt(), begun.receivedAt(), reply));
+        this.envelope.putReceipt(call.key(), new Receipt(begun.sentAt(), begun.receivedAt(), reply, begun.identity()));
         this.unwrittenReceipts = true;
         this.staged |= this.lastStaged > call.changesBefore();
         // If the call only saved a checkpoint, write again, because that checkpoint

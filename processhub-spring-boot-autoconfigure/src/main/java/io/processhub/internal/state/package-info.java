@@ -12,6 +12,8 @@
  * epoch than the stored state. The member with that claim then requests a higher epoch
  * from the registry. It either continues under the new epoch or learns which other member
  * runs the child.</li>
+ * <li>The epoch does not decide which state survives a partition; see
+ * {@code StateCopy}.</li>
  * <li>An entry records the ID of the request that started the child. A child that is
  * stopped and started again has a new ID, and so does not inherit the old state.</li>
  * <li>A child waits for its state rather than starting without it, because it would

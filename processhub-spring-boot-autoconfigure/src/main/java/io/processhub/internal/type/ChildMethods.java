@@ -161,6 +161,27 @@ public final class ChildMethods {
         return this.targets.get(id);
     }
 
+    /**
+     * Return a name for a method that does not change when its interface or its parameter
+     * classes are renamed or moved. Only overloads need the simple names of their
+     * parameter types.
+     */
+    public String stableName(String id) {
+        Target target = find(id);
+        if (target == null) {
+            return id;
+        }
+        Method method = target.method();
+        boolean overloaded = this.targets.values()
+            .stream()
+            .map(Target::method)
+            .anyMatch((other) -> other.getName().equals(method.getName())
+                    && !Arrays.equals(other.getParameterTypes(), method.getParameterTypes()));
+        return overloaded
+                ? method.getName() + Arrays.stream(method.getParameterTypes()).map(Class::getSimpleName).toList()
+                : method.getName();
+    }
+
     /** Describe why no method has the given ID. */
     public String missing(String id) {
         if (id.equals(RECEIVE)) {

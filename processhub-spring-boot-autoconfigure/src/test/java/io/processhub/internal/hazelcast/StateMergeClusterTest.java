@@ -14,8 +14,8 @@ import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateStore.Stamp;
-import io.processhub.runtime.StoredState;
 import io.processhub.support.MockNetwork;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +56,7 @@ class StateMergeClusterTest {
     }
 
     @Test
-    void mergePrefersHigherEpochThenHigherVersion() throws Exception {
+    void mergeKeepsTheStateWithMoreWritesAndFencesTheOther() throws Exception {
         HazelcastInstance oldest = start(0);
         HazelcastInstance younger = start(0);
         HazelcastStateStore left = new HazelcastStateStore(oldest, "hub");
@@ -76,15 +76,15 @@ class StateMergeClusterTest {
         // Partitions merge one at a time.
         await().ignoreExceptions().untilAsserted(() -> {
             assertThat(state(left, "new-right").bytes()).containsExactly(4);
-            assertThat(state(left, "taken-over-left").epoch()).isEqualTo(6);
-            assertThat(state(left, "taken-over-left").bytes()).containsExactly(1);
-            assertThat(state(left, "taken-over-right").bytes()).containsExactly(2);
+            assertThat(state(left, "taken-over-left").epoch()).isEqualTo(7);
+            assertThat(state(left, "taken-over-left").bytes()).containsExactly(9);
+            assertThat(state(left, "taken-over-right").bytes()).containsExactly(9);
             assertThat(state(left, "written-right").bytes()).containsExactly(3);
         });
     }
 
     /** Read a state. Opening it with epoch 0 does not modify it. */
-    private static StoredState state(HazelcastStateStore store, String key) throws Exception {
+    private static StateCopy state(HazelcastStateStore store, String key) throws Exception {
         return get(store.open(claim(key, 0)));
     }
 

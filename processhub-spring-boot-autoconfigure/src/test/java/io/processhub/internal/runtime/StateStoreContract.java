@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.StateStore.Stamp;
-import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,7 +56,7 @@ public abstract class StateStoreContract {
 
     @Test
     void firstOpenReturnsEmptyState() throws Exception {
-        StoredState opened = await(first().open(CLAIM));
+        StateCopy opened = await(first().open(CLAIM));
         assertThat(opened.epoch()).isEqualTo(100);
         assertThat(opened.startId()).isEqualTo(7);
         assertThat(opened.version()).isZero();
@@ -69,7 +68,7 @@ public abstract class StateStoreContract {
         await(first().open(CLAIM));
         assertThat(await(first().save(CLAIM, 1, bytes(1, 2)))).isEqualTo(new Stamp(100, 1));
         assertThat(await(first().save(CLAIM, 2, bytes(3)))).isEqualTo(new Stamp(100, 2));
-        StoredState opened = await(last().open(LATER));
+        StateCopy opened = await(last().open(LATER));
         assertThat(opened.epoch()).isEqualTo(101);
         assertThat(opened.version()).isEqualTo(2);
         assertThat(opened.bytes()).containsExactly(3);
@@ -111,7 +110,7 @@ public abstract class StateStoreContract {
     void newStartDoesNotInheritState() throws Exception {
         await(first().open(CLAIM));
         await(first().save(CLAIM, 1, bytes(1)));
-        StoredState opened = await(last().open(NEW_START));
+        StateCopy opened = await(last().open(NEW_START));
         assertThat(opened.startId()).isEqualTo(8);
         assertThat(opened.version()).isZero();
         assertThat(opened.bytes()).isNull();

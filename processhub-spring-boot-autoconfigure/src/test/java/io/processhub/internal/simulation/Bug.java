@@ -24,6 +24,9 @@ enum Bug {
     /** Tombstones are purged immediately, so a late update can revive a stopped child. */
     NO_TOMBSTONES(RunKind.MANY_STOPS),
 
+    /** The state with the higher epoch wins a merge, even if it began empty. */
+    HIGHER_EPOCH_WINS_STATE,
+
     /** An exit is reported for the wrong incarnation. */
     STALE_EXIT,
 

@@ -108,11 +108,12 @@ final class Sides {
         this.simulation.note("split off " + away.stream().map(SimNode::name).toList());
         Side second = new Side(this.scheduler, first.map().copy());
         second.nodes().addAll(first.nodes());
-        second.states().fill(first.states());
+
         this.simulation.stateCheck().clear();
         this.all.add(second);
         away.forEach((node) -> node.joins(second, node.address()));
         this.all.forEach((side) -> side.map().cut());
+        first.states().split(second.states(), first.map()::holdsPartitionOf, second.map()::holdsPartitionOf);
         this.simulation.client().split(true);
         this.conflictsUntil = Instant.MAX;
         alive.forEach((node) -> detectLossAfter(node, least, most));
@@ -150,7 +151,7 @@ final class Sides {
         Side small = inOrder ? this.all.getLast() : this.all.getFirst();
         this.simulation.note("merge " + small.alive().stream().map(SimNode::name).toList());
         large.map().merge(small.map());
-        large.states().fill(small.states());
+        large.states().merge(small.states(), this.simulation.bug());
         this.simulation.stateCheck().clear();
         for (SimNode node : small.alive()) {
             node.joins(large, node.address() + "'");

@@ -18,6 +18,8 @@ final class SimChild {
 
     private boolean up;
 
+    private SimStates.@Nullable Writer writer;
+
     private boolean stopping;
 
     private boolean freezing;
@@ -95,6 +97,14 @@ final class SimChild {
     void up(long count) {
         this.up = true;
         this.count = count;
+    }
+
+    void writeWith(SimStates.Writer writer) {
+        this.writer = writer;
+    }
+
+    SimStates.@Nullable Writer writer() {
+        return this.writer;
     }
 
     boolean isUp() {

@@ -13,6 +13,8 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.Lineage;
+import io.processhub.internal.runtime.StateClaim;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -170,12 +172,18 @@ final class SimChildren {
         }
     }
 
-    /**
-     * Load the latest state. A standby uses epoch 0 so that it does not fence the active
-     * replica.
-     */
+    /** Load the latest state. A standby does not fence the active replica. */
     private long open(SimChild child) {
-        return this.node.side().states().open(child.key(), child.startId(), child.isActive() ? child.epoch() : 0);
+        if (!hasState(child)) {
+            return this.node.side().states().peek(child.key());
+        }
+        SimStates.Writer writer = this.node.side()
+            .states()
+            .open(new StateClaim(child.key(), child.startId(), child.epoch(),
+                    new Lineage(this.scheduler.now().toEpochMilli(), 0, this.node.name().hashCode(), 1,
+                            this.simulation.setup().isQuorate())));
+        child.writeWith(writer);
+        return writer.count();
     }
 
     /**
@@ -244,8 +252,8 @@ final class SimChildren {
     }
 
     boolean save(SimChild child, long count) {
-        return this.node.isAlive()
-                && this.node.side().states().save(child.key(), child.startId(), child.epoch(), count);
+        return this.node.isAlive() && child.writer() != null
+                && this.node.side().states().save(child.writer(), count, this.scheduler.now());
     }
 
     void stop(Effect.StopChild stop) {

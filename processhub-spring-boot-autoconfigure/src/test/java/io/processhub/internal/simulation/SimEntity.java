@@ -212,7 +212,7 @@ final class SimEntity {
             return String.join(" ", this.wallet.ledger());
         }
         UUID key = UUID.nameUUIDFromBytes(entry.getBytes(StandardCharsets.UTF_8));
-        return switch (this.journal.admit(key, 0, true, this.node.now())) {
+        return switch (this.journal.admit(key, null, 0, true, this.node.now())) {
             case Admission.Replay replay -> new String(replay.reply(), StandardCharsets.UTF_8);
             case Admission.Execute execute -> {
                 append(entry);

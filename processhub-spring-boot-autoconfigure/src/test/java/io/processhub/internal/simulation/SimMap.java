@@ -82,6 +82,10 @@ final class SimMap {
         return row != null && !row.isRemoved();
     }
 
+    boolean holdsPartitionOf(ChildKey key) {
+        return !partition(key).holders.isEmpty();
+    }
+
     List<ChildRecord> rows() {
         return this.partitions.stream().flatMap((partition) -> partition.rows.values().stream()).toList();
     }

@@ -1,44 +1,163 @@
 package io.processhub.internal.simulation;
 
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
+import com.hazelcast.spi.merge.MergingValue;
 import io.processhub.ChildKey;
+import io.processhub.hazelcast.map.NewerStateMergePolicy;
+import io.processhub.internal.hazelcast.map.StateEntry;
+import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateCopy;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated state store that holds the latest state of each child and fences writes by
- * epoch.
+ * The state map of one side. It uses the real entry rules and the real merge policy, and
+ * checks that a partition loses no state that was stored before it.
  */
 final class SimStates {
 
-    private final Map<ChildKey, Entry> entries = new TreeMap<>();
+    private final Map<ChildKey, StateCopy> entries = new TreeMap<>();
 
-    private record Entry(long startId, long epoch, long value) {
+    /** The entries before the latest partition. */
+    private final Map<ChildKey, StateCopy> beforePartition = new TreeMap<>();
+
+    private boolean partitioned;
+
+    /** An instance's access to its entry. */
+    static final class Writer {
+
+        private final StateClaim claim;
+
+        private Value value;
+
+        private long version;
+
+        private boolean fenced;
+
+        private Writer(StateClaim claim, StateCopy opened) {
+            this.claim = claim.with(opened.lineage());
+            this.value = (opened.startId() == claim.startId()) ? Value.of(opened) : Value.EMPTY;
+            this.version = opened.version();
+            this.fenced = opened.epoch() != claim.epoch() || opened.startId() != claim.startId();
+        }
+
+        long count() {
+            return this.value.count();
+        }
+
     }
 
-    /** Return the latest state, and reject later writes with a lower epoch. */
-    long open(ChildKey key, long startId, long epoch) {
-        Entry entry = this.entries.get(key);
-        long value = (entry == null || entry.startId() != startId) ? 0 : entry.value();
-        if (entry == null || entry.epoch() <= epoch) {
-            this.entries.put(key, new Entry(startId, epoch, value));
+    /** A counter, and the list of all writes that led to it. */
+    private record Value(long count, String writes) {
+
+        static final Value EMPTY = new Value(0, "");
+
+        static Value of(StateCopy entry) {
+            if (entry.bytes() == null) {
+                return EMPTY;
+            }
+            String[] parts = new String(entry.bytes(), StandardCharsets.UTF_8).split(" ", 2);
+            return new Value(Long.parseLong(parts[0]), parts[1]);
         }
-        return value;
+
+        byte[] bytes() {
+            return (this.count + " " + this.writes).getBytes(StandardCharsets.UTF_8);
+        }
+
+    }
+
+    Writer open(StateClaim claim) {
+        return new Writer(claim, apply(new StateCommand.Open(claim)));
+    }
+
+    /** Return the stored counter without opening the entry. */
+    long peek(ChildKey key) {
+        return this.entries.containsKey(key) ? Value.of(this.entries.get(key)).count() : 0;
     }
 
     /** Save a state, and return whether the write was accepted. */
-    boolean save(ChildKey key, long startId, long epoch, long value) {
-        Entry entry = this.entries.get(key);
-        boolean current = entry == null || entry.epoch() <= epoch;
-        if (current) {
-            this.entries.put(key, new Entry(startId, epoch, value));
+    boolean save(Writer writer, long count, Instant now) {
+        if (writer.fenced) {
+            return false;
         }
-        return current;
+        StateClaim claim = writer.claim;
+        writer.value = new Value(count,
+                writer.value.writes() + Integer.toString(now.hashCode() + claim.lineage().opener(), 36) + ",");
+        StateCopy after = apply(new StateCommand.Save(claim.key(),
+                new StoredState(claim.startId(), claim.epoch(), ++writer.version, writer.value.bytes()),
+                claim.lineage()));
+        writer.fenced = after.epoch() != claim.epoch() || after.version() != writer.version;
+        return !writer.fenced;
     }
 
-    void fill(SimStates other) {
-        other.entries.forEach((key, theirs) -> this.entries.merge(key, theirs,
-                (mine, same) -> (mine.epoch() >= same.epoch()) ? mine : same));
+    private StateCopy apply(StateCommand command) {
+        StateCopy after = this.entries.compute(command.key(), (_, current) -> StateCopy.apply(command, current));
+        check(command.key(), after);
+        return after;
+    }
+
+    /**
+     * Divide the entries between this side and a new one. An entry may end up on both.
+     */
+    void split(SimStates other, Predicate<ChildKey> here, Predicate<ChildKey> there) {
+        for (SimStates side : List.of(this, other)) {
+            side.partitioned = true;
+            side.beforePartition.putAll(this.entries);
+        }
+        other.entries.putAll(this.entries);
+        other.entries.keySet().removeIf(there.negate());
+        this.entries.keySet().removeIf(here.negate().and(there));
+    }
+
+    void merge(SimStates other, @Nullable Bug bug) {
+        other.entries.forEach((key, theirs) -> this.entries.merge(key, theirs, (mine, _) -> {
+            StateCopy merged = (bug == Bug.HIGHER_EPOCH_WINS_STATE) ? ((mine.epoch() >= theirs.epoch()) ? mine : theirs)
+                    : ((StateEntry) new NewerStateMergePolicy().merge(merging(theirs), merging(mine))).copy();
+            if (bug == null && !merged.discarded() && !(continues(merged, mine) && continues(merged, theirs))) {
+                throw new AssertionError(
+                        "a merge discarded writes of " + key + " silently: " + mine + " and " + theirs);
+            }
+            return merged;
+        }));
+        this.partitioned = false;
+        this.entries.forEach(this::check);
+    }
+
+    private static MergingValue<Object> merging(StateCopy copy) {
+        return new MergingValue<>() {
+            @Override
+            public Object getDeserializedValue() {
+                return new StateEntry(copy);
+            }
+
+            @Override
+            public Object getRawValue() {
+                return getDeserializedValue();
+            }
+        };
+    }
+
+    private void check(ChildKey key, StateCopy entry) {
+        StateCopy before = this.beforePartition.get(key);
+        if (before != null && before.startId() != entry.startId()) {
+            this.beforePartition.remove(key);
+        }
+        else if (before != null && !this.partitioned && !continues(entry, before)) {
+            throw new AssertionError(
+                    "the state of " + key + " was lost in a partition: " + before + " became " + entry);
+        }
+    }
+
+    /** A child that was stopped and started again need not continue its state. */
+    private static boolean continues(StateCopy later, StateCopy earlier) {
+        return later.startId() != earlier.startId() || Value.of(later).writes().startsWith(Value.of(earlier).writes());
     }
 
 }

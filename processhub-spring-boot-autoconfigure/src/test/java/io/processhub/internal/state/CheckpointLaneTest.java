@@ -71,7 +71,7 @@ class CheckpointLaneTest {
         assertThat(lane.flush(LONG)).isTrue();
         assertThat(this.store.saves()).isEqualTo(2);
         assertThat(stored()).isEqualTo("1000");
-        assertThat(this.checkpoints.counts()).isEqualTo(new CheckpointCounts(1_001, 2, 0, 0));
+        assertThat(this.checkpoints.counts()).isEqualTo(new CheckpointCounts(1_001, 2, 0, 0, 0, 0));
     }
 
     @Test
@@ -268,6 +268,14 @@ class CheckpointLaneTest {
             return stored().equals("2");
         });
         assertThat(lane.flush(LONG)).isTrue();
+    }
+
+    @Test
+    void writeThatEndsWithItsChildDoesNotBlameTheLease() {
+        CheckpointWriter lane = begin(CLAIM);
+        this.allowed.set(false);
+        lane.putForConfirmation(state(1));
+        assertThat(lane.awaitConfirmation(LONG)).contains("stopped or replaced").doesNotContain("lease");
     }
 
 }

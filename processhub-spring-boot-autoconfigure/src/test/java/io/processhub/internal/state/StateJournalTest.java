@@ -24,11 +24,11 @@ class StateJournalTest {
     private final StateJournal journal = new StateJournal(OLD);
 
     private static Admission retry(StateJournal journal) {
-        return journal.admit(KEY, 50, true, NOW);
+        return journal.admit(KEY, null, 50, true, NOW);
     }
 
     private Admission.Execute begin() {
-        return (Admission.Execute) this.journal.admit(KEY, 50, false, NOW);
+        return (Admission.Execute) this.journal.admit(KEY, null, 50, false, NOW);
     }
 
     @Test
@@ -88,10 +88,10 @@ class StateJournalTest {
     @Test
     void aRetryIsNotExecutedIfItsReceiptMayHaveBeenEvicted() {
         this.journal.finish(begin(), REPLY, false);
-        this.journal.admit(new UUID(0, 2), 60, false, NOW.plus(StateEnvelope.RETENTION).plusMillis(1));
+        this.journal.admit(new UUID(0, 2), null, 60, false, NOW.plus(StateEnvelope.RETENTION).plusMillis(1));
         assertThat(retry(this.journal)).isInstanceOf(Admission.Unknown.class);
-        assertThat(this.journal.admit(new UUID(0, 3), 51, true, NOW)).isInstanceOf(Admission.Execute.class);
-        assertThat(this.journal.admit(KEY, 50, false, NOW)).isInstanceOf(Admission.Execute.class);
+        assertThat(this.journal.admit(new UUID(0, 3), null, 51, true, NOW)).isInstanceOf(Admission.Execute.class);
+        assertThat(this.journal.admit(KEY, null, 50, false, NOW)).isInstanceOf(Admission.Execute.class);
     }
 
     @Test
@@ -127,6 +127,19 @@ class StateJournalTest {
         assertThat(staged).isNotNull();
         assertThat(new StateJournal(staged).isEmpty()).isTrue();
         assertThat(retry(new StateJournal(staged))).isInstanceOf(Admission.Execute.class);
+    }
+
+    @Test
+    void aKeyIsRecognizedAfterItsInterfaceWasRenamedAndByEarlierVersions() {
+        UUID identity = new UUID(7, 7);
+        Admission.Execute call = (Admission.Execute) this.journal.admit(KEY, identity, 50, false, NOW);
+        this.journal.save(NEW);
+        this.journal.finish(call, REPLY, false);
+        StateJournal successor = new StateJournal(this.journal.takeStaged());
+        assertThat(successor.admit(new UUID(9, 9), identity, 50, false, NOW)).isInstanceOf(Admission.Replay.class);
+        assertThat(retry(successor)).isInstanceOf(Admission.Replay.class);
+        assertThat(successor.admit(KEY, new UUID(8, 8), 50, false, NOW)).as("another user")
+            .isInstanceOf(Admission.Execute.class);
     }
 
 }

@@ -71,6 +71,11 @@ public final class MemberNode {
         return this.node.getClusterService().isJoined();
     }
 
+    /** Return the ID that the cluster received when it was formed. */
+    public @Nullable UUID clusterId() {
+        return this.node.getClusterService().getClusterId();
+    }
+
     public int clusterSize() {
         return this.node.getClusterService().getSize();
     }

@@ -48,6 +48,8 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     private volatile boolean closed;
 
+    private volatile boolean merging;
+
     private String lastSelf = "";
 
     private List<String> lastNodes = List.of();
@@ -88,6 +90,13 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         }
     }
 
+    /**
+     * Return whether this node is rejoining a cluster and has not merged its maps yet.
+     */
+    boolean isMerging() {
+        return this.merging;
+    }
+
     /** Stop all notifications. Safe to call after the instance has shut down. */
     void close() {
         synchronized (this) {
@@ -115,6 +124,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     @Override
     public void stateChanged(LifecycleEvent event) {
         switch (event.getState()) {
+            case MERGING -> this.merging = true;
             case MERGED -> publishNodesAfterMerge();
             case MERGE_FAILED ->
                 publishShutdown("Hazelcast could not merge with the rest of the cluster after a network partition");
@@ -125,7 +135,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     }
 
     private synchronized void publishNodes() {
-        if (this.closed) {
+        if (this.closed || this.merging) {
             return;
         }
         Cluster cluster = this.hazelcast.getCluster();
@@ -165,6 +175,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      * have changed, but the maps now contain the data of both sides.
      */
     private synchronized void publishNodesAfterMerge() {
+        this.merging = false;
         this.lastNodes = List.of();
         publishNodes();
     }

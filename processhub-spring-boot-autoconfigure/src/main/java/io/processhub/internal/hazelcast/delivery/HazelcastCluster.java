@@ -174,6 +174,11 @@ public final class HazelcastCluster implements Cluster {
             else if (member.localMember()) {
                 parcels.forEach((parcel) -> deliverHere(parcel.message()));
             }
+            else if (this.watch instanceof ClusterWatch opened && opened.isMerging()) {
+                // This node must not restore a quorum or move a child before its states
+                // have arrived.
+                undelivered(parcels);
+            }
             else {
                 this.queues.computeIfAbsent(node, (id) -> DeliveryQueues.to(id, this::deliver)).send(parcels);
             }

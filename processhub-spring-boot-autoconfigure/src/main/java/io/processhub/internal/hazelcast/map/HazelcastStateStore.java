@@ -1,10 +1,13 @@
 package io.processhub.internal.hazelcast.map;
 
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,9 +18,12 @@ import java.util.function.Function;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
 import io.processhub.ChildKey;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.runtime.AlarmIndex;
+import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateQueue;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.runtime.StoredState;
@@ -43,17 +49,22 @@ public final class HazelcastStateStore implements StateStore {
 
     private final Duration timeLimit;
 
+    /** Distinguishes this member from another one that holds the same epoch. */
+    private final int opener = new SecureRandom().nextInt(1, Integer.MAX_VALUE);
+
+    private final Set<Integer> lostPartitions = ConcurrentHashMap.newKeySet();
+
     /**
      * The queues of pending commands, by {@link RegistryBucket} number. All children of a
      * bucket are in one Hazelcast partition, unless the application has customized
      * partitioning.
      */
-    private final Map<Integer, StateQueue> queues = new ConcurrentHashMap<>();
+    private final Map<Integer, StateQueue<StateCopy>> queues = new ConcurrentHashMap<>();
 
     /**
      * Like {@link #queues}, but for writes that fail unless the backups acknowledge them.
      */
-    private final Map<Integer, StateQueue> strictQueues = new ConcurrentHashMap<>();
+    private final Map<Integer, StateQueue<StateCopy>> strictQueues = new ConcurrentHashMap<>();
 
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId) {
         this(hazelcast, hubId, HazelcastRegistryMap.DEFAULT_TIMEOUT);
@@ -79,8 +90,46 @@ public final class HazelcastStateStore implements StateStore {
     }
 
     @Override
-    public CompletionStage<StoredState> open(StateClaim claim) {
+    public CompletionStage<StateCopy> open(StateClaim claim) {
         return submit(new StateCommand.Open(claim), false, Objects::requireNonNull);
+    }
+
+    @Override
+    public Lineage newLineage(boolean leased) {
+        return new Lineage(this.hazelcast.getCluster().getClusterTime(), 0, this.opener,
+                Objects.hashCode(MemberNode.of(this.hazelcast).clusterId()), leased);
+    }
+
+    @Override
+    public CompletionStage<@Nullable StateCopy> check(StateClaim claim) {
+        return queue(claim.key(), false).send(StateCommand.Forget.check(claim.key()));
+    }
+
+    @Override
+    public boolean hasLostPartitionOf(ChildKey key) {
+        return !this.lostPartitions.isEmpty() && this.lostPartitions.contains(this.map.partitionOf(key));
+    }
+
+    @Override
+    public Runnable onPartitionLost(Runnable listener) {
+        return this.map.onPartitionLost((partition) -> {
+            this.lostPartitions.add(partition);
+            listener.run();
+        });
+    }
+
+    @Override
+    public void purgeDeletions(Instant before) {
+        for (ChildKey key : this.map.findDeletions(before.toEpochMilli())) {
+            StoredState entry = peek(key);
+            // Name the entry's epoch, which is the only condition that earlier versions
+            // check.
+            if (entry != null && !StateCopy.of(entry).hasContent()) {
+                submit(new StateCommand.Forget(key, entry.epoch(), before.toEpochMilli()), false, Optional::ofNullable)
+                    .toCompletableFuture()
+                    .join();
+            }
+        }
     }
 
     @Override
@@ -105,8 +154,8 @@ public final class HazelcastStateStore implements StateStore {
 
     private CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes, boolean strict) {
         StoredState state = new StoredState(claim.startId(), claim.epoch(), version, bytes);
-        return submit(new StateCommand.Save(claim.key(), state), strict, (after) -> {
-            StoredState there = Objects.requireNonNull(after);
+        return submit(new StateCommand.Save(claim.key(), state, claim.lineage()), strict, (after) -> {
+            StateCopy there = Objects.requireNonNull(after);
             return new Stamp(there.epoch(), there.version());
         });
     }
@@ -117,10 +166,10 @@ public final class HazelcastStateStore implements StateStore {
     }
 
     private <T> CompletionStage<T> submit(StateCommand command, boolean strict,
-            Function<@Nullable StoredState, T> reading) {
+            Function<@Nullable StateCopy, T> reading) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         try {
-            StateQueue queue = queue(command.key(), strict);
+            StateQueue<StateCopy> queue = queue(command.key(), strict);
             RejectedWriteRetry.of(this.hazelcast)
                 .tryAgain(answer, () -> queue.send(command).thenApply(reading),
                         (state, failure) -> pass(state, failure, answer));
@@ -131,14 +180,14 @@ public final class HazelcastStateStore implements StateStore {
         return answer;
     }
 
-    private StateQueue queue(ChildKey child, boolean strict) {
+    private StateQueue<StateCopy> queue(ChildKey child, boolean strict) {
         return (strict ? this.strictQueues : this.queues).computeIfAbsent(RegistryBucket.of(child),
-                (bucket) -> new StateQueue(BATCH_TIMEOUT, (batch) -> apply(batch, strict)));
+                (bucket) -> new StateQueue<>(BATCH_TIMEOUT, (batch) -> apply(batch, strict)));
     }
 
     /** Execute a batch, with one timeout for all its commands. */
-    private CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands, boolean strict) {
-        TimedResponse<Map<ChildKey, StoredState>> answer = new TimedResponse<>(this.timeLimit);
+    private CompletionStage<Map<ChildKey, StateCopy>> apply(List<StateCommand> commands, boolean strict) {
+        TimedResponse<Map<ChildKey, StateCopy>> answer = new TimedResponse<>(this.timeLimit);
         // Send from a short-lived thread instead of the child's thread. Hazelcast keeps 8
         // KB buffers for each thread that serializes, until that thread ends.
         Thread.startVirtualThread(() -> this.map.apply(commands, strict)

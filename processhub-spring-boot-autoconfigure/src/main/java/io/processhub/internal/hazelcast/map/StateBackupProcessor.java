@@ -11,7 +11,7 @@ import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.runtime.StoredState;
+import io.processhub.internal.runtime.StateCopy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
 public final class StateBackupProcessor
         implements EntryProcessor<StateKey, StateEntry, Object>, IdentifiedDataSerializable {
 
-    private record Content(Map<ChildKey, @Nullable StoredState> changes) {
+    private record Content(Map<ChildKey, @Nullable StateCopy> changes) {
     }
 
-    private final Map<ChildKey, @Nullable StoredState> changes;
+    private final Map<ChildKey, @Nullable StateCopy> changes;
 
     public StateBackupProcessor() {
         this(new HashMap<>());
     }
 
-    public StateBackupProcessor(Map<ChildKey, @Nullable StoredState> changes) {
+    public StateBackupProcessor(Map<ChildKey, @Nullable StateCopy> changes) {
         this.changes = changes;
     }
 

@@ -7,31 +7,42 @@ import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
+import io.processhub.internal.runtime.Lineage;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /** A value of the state map. It is never modified once it is in the map. */
 public final class StateEntry implements IdentifiedDataSerializable {
 
-    private StoredState state = new StoredState(0, 0, 0, null);
+    private StateCopy copy = StateCopy.of(new StoredState(0, 0, 0, null));
 
     public StateEntry() {
     }
 
+    /** Create the entry for a state from the database. */
     public StateEntry(StoredState state) {
-        this.state = state;
+        this(StateCopy.of(state, Lineage.RELOADED));
     }
 
-    static @Nullable StateEntry of(@Nullable StoredState state) {
-        return (state == null) ? null : new StateEntry(state);
+    public StateEntry(StateCopy copy) {
+        this.copy = copy;
+    }
+
+    static @Nullable StateEntry of(@Nullable StateCopy copy) {
+        return (copy == null) ? null : new StateEntry(copy);
+    }
+
+    public StateCopy copy() {
+        return this.copy;
     }
 
     public StoredState state() {
-        return this.state;
+        return this.copy.state();
     }
 
-    static @Nullable StoredState stateOf(@Nullable StateEntry entry) {
-        return (entry == null) ? null : entry.state;
+    static @Nullable StateCopy copyOf(@Nullable StateEntry entry) {
+        return (entry == null) ? null : entry.copy;
     }
 
     @Override
@@ -46,12 +57,12 @@ public final class StateEntry implements IdentifiedDataSerializable {
 
     @Override
     public void writeData(ObjectDataOutput out) throws IOException {
-        Wire.write(out, this.state);
+        Wire.write(out, this.copy);
     }
 
     @Override
     public void readData(ObjectDataInput in) throws IOException {
-        this.state = Wire.read(in, StoredState.class);
+        this.copy = Wire.read(in, StateCopy.class);
     }
 
 }

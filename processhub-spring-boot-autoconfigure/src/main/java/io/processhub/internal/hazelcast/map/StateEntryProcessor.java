@@ -15,7 +15,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.runtime.StateCommand;
-import io.processhub.runtime.StoredState;
+import io.processhub.internal.runtime.StateCopy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ public final class StateEntryProcessor
 
     private final Map<ChildKey, StateCommand> commands = new HashMap<>();
 
-    private final Map<ChildKey, @Nullable StoredState> changes = new HashMap<>();
+    private final Map<ChildKey, @Nullable StateCopy> changes = new HashMap<>();
 
     public StateEntryProcessor() {
         this(List.of());
@@ -48,13 +48,13 @@ public final class StateEntryProcessor
     public @Nullable StateEntry process(Map.Entry<StateKey, StateEntry> entry) {
         ChildKey child = entry.getKey().child();
         StateCommand command = Objects.requireNonNull(this.commands.get(child));
-        StoredState before = StateEntry.stateOf(entry.getValue());
-        StoredState after = command.apply(before);
+        StateCopy before = StateEntry.copyOf(entry.getValue());
+        StateCopy after = StateCopy.apply(command, before);
         if (after != before) {
             this.changes.put(child, after);
             entry.setValue(StateEntry.of(after));
         }
-        return (after == null) ? null : new StateEntry(command.response(after));
+        return (after == null) ? null : new StateEntry(after.responseTo(command, before));
     }
 
     /**

@@ -4,14 +4,18 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntConsumer;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.partition.PartitionService;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.runtime.AlarmIndex;
 import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateQueue;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +40,13 @@ final class StateMap {
      * blocks or throws.
      * @return each command's response, by child
      */
-    CompletionStage<Map<ChildKey, StoredState>> apply(List<StateCommand> commands, boolean strict) {
+    CompletionStage<Map<ChildKey, StateCopy>> apply(List<StateCommand> commands, boolean strict) {
         try {
-            Map<ChildKey, StoredState> states = Collections.synchronizedMap(new HashMap<>());
+            Map<ChildKey, StateCopy> states = Collections.synchronizedMap(new HashMap<>());
             return MapOperations
                 .<StateCommand, StateKey, StateEntry>submitAll(this.hazelcast.getMap(this.name), commands, strict,
                         (command) -> new StateKey(command.key()), StateEntryProcessor::new,
-                        (key, entry) -> states.put(key.child(), entry.state()))
+                        (key, entry) -> states.put(key.child(), entry.copy()))
                 .thenApply((done) -> states);
         }
         catch (RuntimeException | Error ex) {
@@ -60,6 +64,37 @@ final class StateMap {
 
     AlarmIndex openAlarmIndex() {
         return new MapAlarmIndex(this.hazelcast, this.name);
+    }
+
+    int partitionOf(ChildKey child) {
+        return this.hazelcast.getPartitionService().getPartition(new StateKey(child)).getPartitionId();
+    }
+
+    /**
+     * Report each partition whose owner and backups are all lost.
+     * @return ends the subscription
+     */
+    Runnable onPartitionLost(IntConsumer listener) {
+        int backups = this.hazelcast.getConfig().findMapConfig(this.name).getTotalBackupCount();
+        PartitionService partitions = this.hazelcast.getPartitionService();
+        UUID id = partitions.addPartitionLostListener((event) -> {
+            if (event.getLostBackupCount() >= backups) {
+                listener.accept(event.getPartitionId());
+            }
+        });
+        // The removal waits for every member, which must not delay a shutdown.
+        return () -> CompletableFuture.runAsync(() -> partitions.removePartitionLostListener(id),
+                Thread::startVirtualThread);
+    }
+
+    /**
+     * Find the local entries that only record a deletion up to the given time. Blocks.
+     */
+    List<ChildKey> findDeletions(long before) {
+        return this.hazelcast.<StateKey, StateEntry>getMap(this.name).localKeySet((entry) -> {
+            StateCopy copy = entry.getValue().copy();
+            return !copy.hasContent() && copy.lineage().deletedAt() > 0 && copy.lineage().deletedAt() <= before;
+        }).stream().map(StateKey::child).toList();
     }
 
 }

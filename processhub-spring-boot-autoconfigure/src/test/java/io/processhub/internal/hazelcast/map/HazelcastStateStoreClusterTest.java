@@ -22,9 +22,9 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.AlarmIndex;
 import io.processhub.internal.runtime.DueAlarm;
 import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.runtime.StateStoreContract;
-import io.processhub.runtime.StoredState;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.MapFaults;
 import io.processhub.support.TestApplications;
@@ -71,7 +71,7 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
             });
             assertThat(acknowledged).hasSize(400);
             for (Map.Entry<Integer, Long> entry : acknowledged.entrySet()) {
-                StoredState state = await(store.open(claim(entry.getKey())));
+                StateCopy state = await(store.open(claim(entry.getKey())));
                 assertThat(state.version()).isGreaterThanOrEqualTo(entry.getValue());
                 assertThat(ByteBuffer.wrap(state.bytes()).getLong()).isEqualTo(state.version());
             }

@@ -25,10 +25,10 @@ class StateQueueTest {
 
     private final List<CompletableFuture<Map<ChildKey, StoredState>>> responses = new CopyOnWriteArrayList<>();
 
-    private final StateQueue queue = queue(Duration.ofMinutes(1));
+    private final StateQueue<StoredState> queue = queue(Duration.ofMinutes(1));
 
-    private StateQueue queue(Duration timeout) {
-        return new StateQueue(timeout, (commands) -> {
+    private StateQueue<StoredState> queue(Duration timeout) {
+        return new StateQueue<>(timeout, (commands) -> {
             this.batches.add(commands);
             CompletableFuture<Map<ChildKey, StoredState>> answer = new CompletableFuture<>();
             this.responses.add(answer);
@@ -69,7 +69,7 @@ class StateQueueTest {
 
     @Test
     void lostResponseDelaysNextBatchOnlyUntilTimeout() {
-        StateQueue shortTimeout = queue(Duration.ofMillis(100));
+        StateQueue<StoredState> shortTimeout = queue(Duration.ofMillis(100));
         CompletableFuture<StoredState> first = shortTimeout.send(save("a"));
         CompletableFuture<StoredState> second = shortTimeout.send(save("b"));
         assertThat(this.batches.getFirst()).hasSize(1);

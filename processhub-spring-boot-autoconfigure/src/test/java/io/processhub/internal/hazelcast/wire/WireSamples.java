@@ -29,6 +29,7 @@ import io.processhub.internal.hazelcast.WireContents;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateCopy;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
@@ -59,8 +60,8 @@ final class WireSamples {
     /** Return all types that are sent as top-level values. */
     static List<Class<?>> kinds() {
         return Stream
-            .<Stream<Class<?>>>of(FAMILIES.stream().flatMap(WireSamples::kinds), Stream.of(StoredState.class),
-                    WireContents.all())
+            .<Stream<Class<?>>>of(FAMILIES.stream().flatMap(WireSamples::kinds),
+                    Stream.of(StoredState.class, StateCopy.class), WireContents.all())
             .<Class<?>>flatMap((some) -> some)
             .toList();
     }
@@ -249,7 +250,9 @@ final class WireSamples {
             return before.size() == after.size()
                     && IntStream.range(0, before.size()).allMatch((i) -> matches(before.get(i), after.get(i)));
         }
-        return written.equals(read);
+        // StateCopy has replaced StoredState in some records, and begins with the same
+        // fields.
+        return written.equals(read) || written.equals("StoredState") && read.equals("StateCopy");
     }
 
 }

@@ -1,0 +1,33 @@
+package io.processhub;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Spring application event that reports the loss of stored state. It is published on
+ * the member that detects the loss. It is not a {@link ProcessHubEvent}, so hooks do not
+ * receive it.
+ *
+ * @param key the child ID, or {@code null} if the loss concerns passivated entities,
+ * whose IDs were lost with their states
+ * @param cause why the state was lost
+ */
+public record StateLostEvent(@Nullable ChildKey key, Cause cause) {
+
+    /** Why a state was lost. */
+    public enum Cause {
+
+        /**
+         * All members that held the state are down or unreachable, so the child starts
+         * without it. The state returns if one of them was only disconnected.
+         */
+        NO_COPY,
+
+        /**
+         * The sides of a network partition held different states. One was kept, and it
+         * may lack changes that were made to the other.
+         */
+        CONFLICT
+
+    }
+
+}

@@ -1,0 +1,157 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.processhub.ChildKey;
+import io.processhub.StateLostEvent;
+import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.DurableStateStore;
+import io.processhub.internal.type.ChildTypes;
+import org.slf4j.Logger;
+
+/**
+ * Compares the running children with the state store after a membership change. A child
+ * that does not write would otherwise never notice that its state was lost, replaced in a
+ * merge, or deleted on the other side of a partition. Also purges the records of old
+ * deletions. This class is thread-safe.
+ */
+final class StateMaintenance implements Runnable {
+
+    private static final Logger log = EscapingLogger.of(StateMaintenance.class);
+
+    private static final int MAX_CONCURRENT_CHECKS = 256;
+
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    private static final long PURGE_INTERVAL = Duration.ofMinutes(10).toNanos();
+
+    private final ChildThreads children;
+
+    private final Checkpoints checkpoints;
+
+    private final boolean entitiesInMemory;
+
+    private final Set<String> introduced = ConcurrentHashMap.newKeySet();
+
+    private final Set<ChildKey> failed = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean due = new AtomicBoolean();
+
+    private final AtomicBoolean lost = new AtomicBoolean();
+
+    private final AtomicBoolean busy = new AtomicBoolean();
+
+    private volatile long purgedAt = System.nanoTime();
+
+    private volatile Runnable unsubscribe = () -> {
+    };
+
+    StateMaintenance(ChildThreads children, Checkpoints checkpoints, ChildTypes types) {
+        this.children = children;
+        this.checkpoints = checkpoints;
+        this.entitiesInMemory = types.entityTypes(Object.class)
+            .stream()
+            .anyMatch((type) -> !(checkpoints.store().forType(type) instanceof DurableStateStore));
+    }
+
+    void open() {
+        this.unsubscribe = this.checkpoints.store().onPartitionLost(() -> {
+            this.lost.set(true);
+            this.due.set(true);
+        });
+    }
+
+    void close() {
+        this.unsubscribe.run();
+    }
+
+    void nodesChanged(List<String> nodes) {
+        this.introduced.retainAll(nodes);
+        this.due.set(true);
+    }
+
+    /**
+     * A node that rejoins after a partition introduces itself once its maps have been
+     * merged.
+     */
+    void introduced(String node) {
+        if (this.introduced.add(node)) {
+            this.due.set(true);
+            run();
+        }
+    }
+
+    /** Start a comparison if one is due. Never blocks. */
+    @Override
+    public void run() {
+        if ((this.due.get() || !this.failed.isEmpty()) && !this.busy.getAndSet(true)) {
+            Threads.virtual("processhub-verify").start(() -> {
+                try {
+                    verify();
+                }
+                catch (InterruptedException ex) {
+                    Thread.currentThread().interrupt();
+                }
+                finally {
+                    this.busy.set(false);
+                }
+            });
+        }
+    }
+
+    private void verify() throws InterruptedException {
+        Set<ChildKey> keys = this.due.getAndSet(false) ? this.children.alive() : Set.copyOf(this.failed);
+        this.failed.clear();
+        if (this.lost.getAndSet(false) && this.entitiesInMemory) {
+            this.checkpoints.lost(null, StateLostEvent.Cause.NO_COPY);
+        }
+        Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS);
+        for (ChildKey key : keys) {
+            permits.acquire();
+            CompletableFuture.completedFuture(key)
+                .thenCompose(this.children::verifyState)
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        log.debug("Failed to check the stored state of child {}; will retry.", key, failure);
+                        this.failed.add(key);
+                    }
+                    permits.release();
+                });
+        }
+        permits.acquire(MAX_CONCURRENT_CHECKS);
+        if (!this.failed.isEmpty()) {
+            Thread.sleep(RETRY_DELAY);
+        }
+    }
+
+    /**
+     * Occasionally purge the deletions that precede a time. Called by the hub's loop;
+     * never blocks.
+     */
+    void expire(Instant before) {
+        if (this.entitiesInMemory && System.nanoTime() - this.purgedAt > PURGE_INTERVAL) {
+            this.purgedAt = System.nanoTime();
+            Threads.virtual("processhub-purge").start(() -> {
+                try {
+                    this.checkpoints.store().purgeDeletions(before);
+                }
+                catch (RuntimeException ex) {
+                    log.info("Failed to purge the records of deleted entities; will retry: {}",
+                            FailureText.withRoot(ex));
+                }
+            });
+        }
+    }
+
+}

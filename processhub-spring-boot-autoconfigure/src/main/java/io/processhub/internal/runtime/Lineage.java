@@ -1,0 +1,48 @@
+package io.processhub.internal.runtime;
+
+/**
+ * Identifies the history that a state continues. An instance receives it when it opens
+ * the state and sends it with every write. The state map can therefore tell a
+ * continuation from an instance that started empty, even if it has lost the entry. Times
+ * are milliseconds of the cluster time.
+ *
+ * @param origin when the history began without a state; 0 if an earlier version of
+ * ProcessHub began it
+ * @param deletedAt when the entity was last deleted, or 0. A deletion ends every history
+ * that began before it.
+ * @param opener identifies the member that opened the current epoch, or 0 if unknown
+ * @param cluster identifies the cluster in which the state was last opened, or 0 if
+ * unknown. The sides of a partition share this value.
+ * @param leased whether a quorum strategy orders the epochs
+ */
+public record Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased) {
+
+    public static final Lineage UNKNOWN = new Lineage(0, 0, 0, 0, false);
+
+    /** The lineage of a state from the database, which belongs to every history. */
+    public static final Lineage RELOADED = new Lineage(-1, 0, 0, 0, false);
+
+    /** Return the lineage of the empty history that a deletion begins. */
+    public Lineage deleted(long now) {
+        long time = Math.max(now, this.origin + 1);
+        return new Lineage(time, time, this.opener, this.cluster, this.leased);
+    }
+
+    public boolean predates(long deletion) {
+        return deletion > 0 && this.origin < deletion;
+    }
+
+    boolean sharesHistoryWith(Lineage other) {
+        return this.origin == other.origin || this.origin == RELOADED.origin || other.origin == RELOADED.origin;
+    }
+
+    /** Return whether the two were opened in clusters that formed separately. */
+    boolean isForeignTo(Lineage other) {
+        return this.cluster != other.cluster && this.cluster != 0 && other.cluster != 0;
+    }
+
+    Lineage openedBy(Lineage next) {
+        return new Lineage(this.origin, this.deletedAt, next.opener, next.cluster, next.leased);
+    }
+
+}

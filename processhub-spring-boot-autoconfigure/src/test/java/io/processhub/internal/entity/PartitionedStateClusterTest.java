@@ -1,0 +1,187 @@
+package io.processhub.internal.entity;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+import com.hazelcast.core.HazelcastInstance;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.processhub.CallOptions;
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.StateLostEvent;
+import io.processhub.coordination.HubSettings;
+import io.processhub.internal.autoconfigure.HazelcastConfiguration;
+import io.processhub.internal.hazelcast.HazelcastBackups;
+import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.state.StateSettings;
+import io.processhub.support.TestApplications;
+import io.processhub.test.ClusterTestKit;
+import io.processhub.test.NetworkSwitch;
+import io.processhub.test.TestMember;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.PayloadApplicationEvent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Checks what children remember after partitions and after the loss of every copy. */
+class PartitionedStateClusterTest {
+
+    private final ClusterTestKit cluster = ClusterTestKit.of(Tills.class);
+
+    private final List<String> ids = new ArrayList<>();
+
+    private final Queue<StateLostEvent> losses = new ConcurrentLinkedQueue<>();
+
+    @AfterEach
+    void stop() {
+        this.cluster.close();
+    }
+
+    private TestMember member(int index) {
+        return this.cluster.members().get(index);
+    }
+
+    private HazelcastInstance hazelcast(int index) {
+        return member(index).context().getBean(HazelcastConfiguration.OWN, HazelcastInstance.class);
+    }
+
+    private Tills.Till till(int member, String id) {
+        return Tills.till(member(member).hub(), id.split("-")[0], id,
+                CallOptions.idempotent(UUID.randomUUID().toString()).withTimeout(TestApplications.LONG));
+    }
+
+    /** Start three members, and save 100 cents in 40 children of each type. */
+    private void start(String... types) {
+        this.cluster.start(3).members().forEach((member) -> member.context().addApplicationListener((event) -> {
+            if (event instanceof PayloadApplicationEvent<?> published
+                    && published.getPayload() instanceof StateLostEvent loss) {
+                this.losses.add(loss);
+            }
+        }));
+        await().until(() -> HazelcastBackups.areComplete(hazelcast(0)));
+        for (String type : types) {
+            for (int i = 0; i < 40; i++) {
+                String id = type + "-" + i;
+                this.ids.add(id);
+                if (!Tills.isEntity(type)) {
+                    this.cluster.hub().start(ChildSpec.of(id, type, null)).join().orThrow();
+                }
+                till(0, id).add(100);
+            }
+        }
+        await().until(() -> HazelcastBackups.areComplete(hazelcast(0)));
+    }
+
+    private List<String> withBalance(int member, long cents) {
+        return this.ids.stream().filter((id) -> till(member, id).cents() == cents).toList();
+    }
+
+    private void awaitBalances(long cents) {
+        await().untilAsserted(() -> assertThat(withBalance(0, cents).size()).isEqualTo(this.ids.size()));
+    }
+
+    private void heal() {
+        this.cluster.heal();
+        await().until(() -> HazelcastBackups.areComplete(hazelcast(0)));
+        this.cluster.awaitAllRunning();
+    }
+
+    @Test
+    void instancesThatStartedEmptyNeverReplaceTheRealState() {
+        start("ordinary", "memory");
+        this.cluster.split(member(2));
+        List<String> empty = withBalance(2, 0);
+        assertThat(empty).hasSizeGreaterThan(4);
+        for (int i = 0; i < empty.size(); i += 2) {
+            for (int write = 0; write < 5; write++) {
+                till(2, empty.get(i)).add(1);
+            }
+        }
+        this.ids.forEach((id) -> till(0, id).add(100));
+        heal();
+        awaitBalances(200);
+        await().untilAsserted(() -> assertThat(this.losses)
+            .contains(new StateLostEvent(ChildKey.of(empty.getFirst()), StateLostEvent.Cause.CONFLICT)));
+    }
+
+    @Test
+    @Tag("extended")
+    void quorumReturnsOnlyWithTheStates() {
+        this.cluster.properties("processhub.partition-tolerance.strategy=majority-quorum");
+        start("ordinary", "memory");
+        NetworkSwitch.isolateAll(this.cluster.members());
+        await().until(() -> this.cluster.members()
+            .stream()
+            .allMatch((member) -> member.hub().members().size() == 1 && !member.hub().quorum().held()));
+        this.cluster.heal();
+        await().until(() -> this.cluster.hub().quorum().held());
+        assertThat(withBalance(0, 100).size()).isEqualTo(this.ids.size());
+        assertThat(this.losses).noneMatch((loss) -> loss.key() != null);
+    }
+
+    @Test
+    @Tag("extended")
+    void deletionOnEitherSideIsFinal() {
+        this.cluster.properties("spring.datasource.url=jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1",
+                "processhub.durability.store=jdbc");
+        start("memory", "merging", "durable");
+        this.cluster.split(member(2));
+        for (int i = 0; i < this.ids.size(); i++) {
+            String id = this.ids.get(i);
+            ProcessHubTemplate hub = member(i % 2 * 2).hub();
+            await().pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .untilAsserted(() -> hub
+                    .deleteEntity(Tills.Till.class, id, CallOptions.defaults().withEntityType(id.split("-")[0]))
+                    .join());
+        }
+        heal();
+        awaitBalances(0);
+        Map<?, ?> entries = hazelcast(0).getMap(
+                HazelcastStateStore.name(HazelcastStateStore.nonDurableId(member(0).bean(HubSettings.class).hubId())));
+        till(0, "memory-0").add(1);
+        assertThat(entries.size()).isEqualTo(80);
+        this.cluster.members()
+            .forEach(
+                    (member) -> member.bean(StateSettings.class).store().purgeDeletions(Instant.now().plusSeconds(60)));
+        assertThat(entries.size()).as("only the entity that was created again").isOne();
+    }
+
+    @Test
+    @Tag("extended")
+    @ExtendWith(OutputCaptureExtension.class)
+    void lossOfEveryCopyIsReportedAndRunningChildrenRestoreTheirOwn(CapturedOutput log) {
+        start("ordinary");
+        List<String> local = this.ids.stream().filter(member(0)::runs).toList();
+        this.cluster.split(member(0));
+        List<String> empty = withBalance(0, 0);
+        assertThat(empty).isNotEmpty().doesNotContainAnyElementsOf(local);
+        await().untilAsserted(() -> assertThat(this.losses).containsAll(
+                empty.stream().map((id) -> new StateLostEvent(ChildKey.of(id), StateLostEvent.Cause.NO_COPY)).toList())
+            .contains(new StateLostEvent(null, StateLostEvent.Cause.NO_COPY)));
+        assertThat(member(0).bean(MeterRegistry.class)
+            .get("processhub.state.lost")
+            .tag("cause", "no-copy")
+            .functionCounter()
+            .count()).isGreaterThan(empty.size());
+        assertThat(log).contains("Any saved state of child ordinary-");
+        StateStore store = member(0).bean(StateSettings.class).store();
+        await().until(() -> local.stream().allMatch((id) -> store.peek(ChildKey.of(id)) != null));
+    }
+
+}
