@@ -152,7 +152,7 @@ class CheckpointClusterTest {
         ChildRecord row = member.template.find("z").orElseThrow();
         StateStore store = new HazelcastStateStore(member.instance, "test");
         StateClaim successor = new StateClaim(row.key(), row.startId(), row.epoch() + 1);
-        StoredState taken = resultOf(store.open(successor));
+        StoredState taken = resultOf(store.open(successor)).state();
         assertThat(taken.bytes()).isNotNull();
         ChildContext<?> zombie = running(member, "z");
         assertThat(zombie.isActive()).isTrue();
