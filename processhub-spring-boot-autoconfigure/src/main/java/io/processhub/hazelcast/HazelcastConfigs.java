@@ -307,7 +307,7 @@ public final class HazelcastConfigs {
                     "java.util.UUID", StoreRefusal.class.getName(), "java.io.IOException", "java.io.EOFException",
                     "java.io.StreamCorruptedException", "java.io.UncheckedIOException",
                     "java.util.NoSuchElementException", "java.util.ConcurrentModificationException");
-        filter.getBlacklist().addPrefixes("java.lang.invoke.", "java.lang.reflect.");
+        filter.getBlacklist().addPrefixes("java.lang.invoke.", "java.lang.reflect.", "com.hazelcast.shaded.");
         return filter;
     }
 

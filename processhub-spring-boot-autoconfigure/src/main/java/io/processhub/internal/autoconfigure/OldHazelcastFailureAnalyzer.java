@@ -25,7 +25,7 @@ final class OldHazelcastFailureAnalyzer extends AbstractFailureAnalyzer<LinkageE
         return new FailureAnalysis(
                 "Hazelcast " + HazelcastInternals.version()
                         + " is on the class path, but it lacks a required class or method: " + missing,
-                "Use Hazelcast 5.5 to 5.7: either the version that Spring Boot manages, or one that the build sets (with"
+                "Use Hazelcast 5.7 (Hazelcast 5.5 to 5.7 are supported). Set the version in the build (with"
                         + " Spring Boot's Maven parent: <hazelcast.version>5.7.0</hazelcast.version>). All members must run the same major and minor version.",
                 cause);
     }
