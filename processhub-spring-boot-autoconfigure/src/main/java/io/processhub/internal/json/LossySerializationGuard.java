@@ -10,6 +10,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
 import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
@@ -28,17 +32,24 @@ import tools.jackson.databind.deser.SettableBeanProperty;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.impl.SetterlessProperty;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.jsontype.TypeDeserializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.impl.UnknownSerializer;
 import tools.jackson.databind.ser.std.StdSerializer;
 
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
 /**
  * Rejects objects that would lose all of their data in a JSON round trip. By default,
  * Jackson silently writes and reads them as empty objects.
  */
 final class LossySerializationGuard {
+
+    private static final Map<Class<?>, Class<?>> ATOMICS = Map.of(AtomicLong.class, long.class, AtomicInteger.class,
+            int.class, AtomicBoolean.class, boolean.class);
 
     private LossySerializationGuard() {
     }
@@ -105,8 +116,9 @@ final class LossySerializationGuard {
 
         /**
          * Configure how properties that have only a getter are read. If such a property
-         * is a collection that is stored in a field, the existing collection is filled.
-         * All other such properties are computed values and are ignored.
+         * is a collection or an atomic variable that is stored in a field, the existing
+         * object is filled. All other such properties are computed values and are
+         * ignored.
          */
         @Override
         public BeanDeserializerBuilder updateBuilder(DeserializationConfig config, BeanDescription.Supplier description,
@@ -119,14 +131,46 @@ final class LossySerializationGuard {
                 if (property instanceof SetterlessProperty) {
                     builder.removeProperty(property.getFullName());
                     if (!type.isRecord() && names(type).contains(property.getName())) {
-                        builder.addOrReplaceProperty(new GetterOnlyProperty(property, alone), true);
+                        builder.addOrReplaceProperty(new GetterOnlyProperty(property,
+                                backingField(config, description.getType(), property), alone), true);
                     }
                     else {
                         builder.addIgnorable(property.getName());
                     }
                 }
             }
+            for (BeanPropertyDefinition property : description.get().findProperties()) {
+                Field field = ReflectionUtils.findField(type, property.getInternalName());
+                if (field != null && property.hasGetter() && !builder.hasProperty(property.getFullName())
+                        && isAtomic(field.getType(), property.getGetter().getRawType()) && of(type).contains(field)
+                        && field.trySetAccessible()) {
+                    builder
+                        .addProperty(
+                                new GetterOnlyProperty(
+                                        new SetterlessProperty(property, config.constructType(field.getType()), null,
+                                                description.getClassAnnotations(), property.getGetter()),
+                                        field, false));
+                }
+            }
             return builder;
+        }
+
+        private static boolean isAtomic(Class<?> field, Class<?> getter) {
+            Class<?> value = ATOMICS.get(field);
+            return value != null && (getter == field || ClassUtils.isAssignable(value, getter));
+        }
+
+        /** Return the field behind a getter, if it holds the same type of elements. */
+        private static @Nullable Field backingField(DeserializationConfig config, JavaType type,
+                SettableBeanProperty property) {
+            Field field = ReflectionUtils.findField(type.getRawClass(), property.getName());
+            if (field == null || !field.trySetAccessible()) {
+                return null;
+            }
+            JavaType held = config.getTypeFactory()
+                .resolveMemberType(field.getGenericType(), type.findSuperType(field.getDeclaringClass()).getBindings());
+            return (Objects.equals(held.getContentType(), property.getType().getContentType())
+                    && Objects.equals(held.getKeyType(), property.getType().getKeyType())) ? field : null;
         }
 
         @Override
@@ -141,7 +185,7 @@ final class LossySerializationGuard {
 
     }
 
-    private static final class RejectingSerializer extends StdSerializer<Object> {
+    static final class RejectingSerializer extends StdSerializer<Object> {
 
         private final Class<?> type;
 
@@ -170,7 +214,7 @@ final class LossySerializationGuard {
 
     }
 
-    /** A getter-only collection property, which may already contain default elements. */
+    /** A getter-only collection or atomic variable, which may have default content. */
     private static final class GetterOnlyProperty extends SettableBeanProperty.Delegating {
 
         private static final long serialVersionUID = 1L;
@@ -182,22 +226,32 @@ final class LossySerializationGuard {
          */
         private final boolean alone;
 
-        GetterOnlyProperty(SettableBeanProperty property, boolean alone) {
+        /** The field to fill if the getter returns a copy or an unmodifiable view. */
+        private final @Nullable Field field;
+
+        GetterOnlyProperty(SettableBeanProperty property, @Nullable Field field, boolean alone) {
             super(property);
+            this.field = field;
             this.alone = alone;
         }
 
         @Override
         protected SettableBeanProperty withDelegate(SettableBeanProperty property) {
-            return new GetterOnlyProperty(property, this.alone);
+            return new GetterOnlyProperty(property, this.field, this.alone);
         }
 
         @Override
         public void deserializeAndSet(JsonParser parser, DeserializationContext context, Object owner) {
-            Object content = deserialize(parser, context);
+            set(context, owner, deserialize(parser, context));
+        }
+
+        @Override
+        public void set(DeserializationContext context, Object owner, @Nullable Object content) {
             Object there = getMember().getValue(owner);
             boolean isCopy = there != getMember().getValue(owner);
-            if (content != null && (isCopy || !isFilled(there, content)) && this.alone) {
+            boolean filled = content == null || (!isCopy && isFilled(there, content))
+                    || (this.field != null && isFilled(ReflectionUtils.getField(this.field, owner), content));
+            if (!filled && this.alone) {
                 context.reportBadDefinition(getType(),
                         owner.getClass().getName() + " would lose its data: Jackson cannot set its fields "
                                 + names(owner.getClass()) + ". Use a record, or a class with setters"
@@ -214,15 +268,23 @@ final class LossySerializationGuard {
         @SuppressWarnings("unchecked")
         private static boolean isFilled(@Nullable Object there, Object content) {
             try {
-                if (there instanceof Map<?, ?> map) {
-                    map.clear();
-                    ((Map<Object, Object>) map).putAll((Map<Object, Object>) content);
+                switch (there) {
+                    case Map<?, ?> map -> {
+                        map.clear();
+                        ((Map<Object, Object>) map).putAll((Map<Object, Object>) content);
+                    }
+                    case Collection<?> all -> {
+                        all.clear();
+                        ((Collection<Object>) all).addAll((Collection<Object>) content);
+                    }
+                    case AtomicLong number -> number.set(((AtomicLong) content).get());
+                    case AtomicInteger number -> number.set(((AtomicInteger) content).get());
+                    case AtomicBoolean flag -> flag.set(((AtomicBoolean) content).get());
+                    case null, default -> {
+                        return false;
+                    }
                 }
-                else if (there instanceof Collection<?> all) {
-                    all.clear();
-                    ((Collection<Object>) all).addAll((Collection<Object>) content);
-                }
-                return there != null;
+                return true;
             }
             catch (UnsupportedOperationException ex) {
                 return false;

@@ -11,7 +11,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.Version;
@@ -91,6 +93,20 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
                         .anyMatch((constant) -> ((Enum<?>) constant).name().equals(name)))
                     .distinct()
                     .toList();
+        return (found.size() == 1) ? found.getFirst() : null;
+    }
+
+    /**
+     * Return the subtype for a type ID that was written before the subtype was moved or
+     * its enclosing class was renamed, or {@code null} unless exactly one subtype has the
+     * same simple name. Names that the application has chosen must match exactly.
+     */
+    static @Nullable Class<?> ofFormerName(Class<?> type, String id) {
+        String simpleName = id.replaceFirst(".*[.$]", "");
+        List<Class<?>> found = type.isAnnotationPresent(JsonSubTypes.class) ? List.of() : kinds(type)
+            .filter((kind) -> kind.getSimpleName().equals(simpleName) && !kind.isAnnotationPresent(JsonTypeName.class))
+            .distinct()
+            .toList();
         return (found.size() == 1) ? found.getFirst() : null;
     }
 

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import org.jspecify.annotations.Nullable;
@@ -77,12 +79,22 @@ public final class ValueJson {
 
     private final JsonMapper mapper;
 
+    private final ClassValue<ValueLayout> layouts;
+
     private final boolean plain;
 
     private final int maxSize;
 
     private ValueJson(JsonMapper mapper, boolean plain, int maxSize) {
         this.mapper = mapper;
+        this.layouts = new ClassValue<>() {
+
+            @Override
+            protected ValueLayout computeValue(Class<?> type) {
+                return ValueLayout.of(type, mapper._serializationContext());
+            }
+
+        };
         this.plain = plain;
         this.maxSize = maxSize;
     }
@@ -247,6 +259,21 @@ public final class ValueJson {
         return isVoid(type) ? null : this.mapper.readValue(json, type(type));
     }
 
+    /** Deserialize a value, and report the properties that its classes do not have. */
+    @Nullable Object read(byte[] json, Type type, BiConsumer<Class<?>, String> unknown) {
+        UnknownProperties listener = (owner, name) -> {
+            if (!this.layouts.get(owner).written().contains(name)) {
+                unknown.accept(owner, name);
+            }
+        };
+        return this.mapper.readerFor(type(type)).withAttribute(UnknownProperties.class, listener).readValue(json);
+    }
+
+    /** Return the first difference between a value and its deserialized copy, if any. */
+    ValueComparison.@Nullable Difference compare(Object value, Object copy) {
+        return new ValueComparison(this.layouts).compare(value, copy, Set.of());
+    }
+
     /**
      * Deserialize user-written input, rejecting unknown properties and missing
      * primitives.
@@ -306,6 +333,12 @@ public final class ValueJson {
         return this.mapper.constructType(type);
     }
 
+    private interface UnknownProperties {
+
+        void found(Class<?> owner, String name);
+
+    }
+
     /** Recovers from some deserialization problems, and explains others more clearly. */
     private static final class ProblemHandler extends DeserializationProblemHandler {
 
@@ -321,6 +354,13 @@ public final class ValueJson {
             return (kind != null) ? context.constructType(kind) : null;
         }
 
+        @Override
+        public @Nullable JavaType handleUnknownTypeId(DeserializationContext context, JavaType type, String id,
+                TypeIdResolver kinds, String message) {
+            Class<?> kind = SealedTypeIntrospector.ofFormerName(type.getRawClass(), id);
+            return (kind != null) ? context.constructSpecializedType(type, kind) : null;
+        }
+
         /**
          * Skip a computed property in JSON that was generated from an object. Unlike an
          * unknown property in user-written JSON, it is not a spelling mistake.
@@ -329,6 +369,9 @@ public final class ValueJson {
         public boolean handleUnknownProperty(DeserializationContext context, JsonParser parser,
                 @Nullable ValueDeserializer<?> deserializer, Object owner, String name) {
             Class<?> type = (owner instanceof Class<?> known) ? known : owner.getClass();
+            if (context.getAttribute(UnknownProperties.class) instanceof UnknownProperties listener) {
+                listener.found(type, name);
+            }
             String capitalized = StringUtils.capitalize(name);
             boolean isComputed = context.getAttribute(OBJECTS) != null
                     && (ClassUtils.hasMethod(type, "get" + capitalized)

@@ -10,6 +10,8 @@ import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.LinkedHashSet;
+import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -37,6 +39,7 @@ final class ValueModule extends SimpleModule {
         // Use a unique name: Jackson registers only one of two modules with the same
         // name, and an application may give its modules any name.
         super(ValueModule.class.getName());
+        addAbstractTypeMapping(Set.class, LinkedHashSet.class);
         addDeserializer(Duration.class, new AnyDuration());
         addDeserializer(Number.class, new AnyNumber());
         addSerializer(new ToStringSerializer(DataSize.class));

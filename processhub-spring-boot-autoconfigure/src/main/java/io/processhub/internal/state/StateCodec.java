@@ -1,12 +1,16 @@
 package io.processhub.internal.state;
 
 import java.lang.reflect.Type;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.StateSerializer;
+import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import org.jspecify.annotations.Nullable;
@@ -25,15 +29,12 @@ public final class StateCodec {
 
     private final Set<Type> prepared = ConcurrentHashMap.newKeySet();
 
-    /** The state types that have passed a serialization round trip. */
-    private final Set<Kind> verified = ConcurrentHashMap.newKeySet();
+    /** The classes for which unknown stored fields have been logged. */
+    private final Set<Class<?>> warned = ConcurrentHashMap.newKeySet();
 
     public StateCodec(StateSerializer serializer, int maxSize) {
         this.serializer = serializer;
         this.maxSize = maxSize;
-    }
-
-    private record Kind(Type declared, Class<?> actual) {
     }
 
     /**
@@ -64,21 +65,18 @@ public final class StateCodec {
     }
 
     /**
-     * Serialize a state for storage. The first state of each type is also deserialized,
-     * because an unreadable checkpoint would prevent the child from ever starting again.
-     * @throws ChildStateException if the state is {@code null}, cannot be serialized or
-     * deserialized, or is too large
+     * Serialize a state for storage. The result is deserialized again, because an
+     * unreadable checkpoint would prevent the child from ever starting again. With the
+     * built-in serializer, the copy is also compared with the state.
+     * @throws ChildStateException if the state is {@code null}, is too large, or would
+     * not be read back unchanged
      */
     public byte[] write(ChildKey key, @Nullable Object state, Type type) {
         if (state == null) {
             throw new ChildStateException(key, "the state is null and cannot be saved", null);
         }
         byte[] bytes = writeUnverified(key, state, type);
-        Kind kind = new Kind(type, state.getClass());
-        if (!this.verified.contains(kind)) {
-            verifyRoundTrip(key, state, bytes, type);
-            this.verified.add(kind);
-        }
+        verifyRoundTrip(key, state, bytes, type);
         return bytes;
     }
 
@@ -97,12 +95,23 @@ public final class StateCodec {
     }
 
     private void verifyRoundTrip(ChildKey key, Object state, byte[] bytes, Type type) {
+        String loss = null;
         try {
-            this.serializer.deserialize(bytes, type);
+            if (this.serializer instanceof JsonStateSerializer json) {
+                loss = json.findLoss(state, bytes, type);
+            }
+            else {
+                this.serializer.deserialize(bytes, type);
+            }
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
-            throw new ChildStateException(key, state.getClass().getName()
-                    + " can be serialized but not deserialized, so it was not saved: " + FailureText.of(ex), ex);
+            throw new ChildStateException(key,
+                    state.getClass().getName() + " can be serialized but not deserialized, so it was not saved: "
+                            + JsonStateSerializer.location(ex) + FailureText.of(ex),
+                    ex);
+        }
+        if (loss != null) {
+            throw new ChildStateException(key, state.getClass().getName() + " was not saved, because " + loss, null);
         }
     }
 
@@ -111,8 +120,8 @@ public final class StateCodec {
             return this.serializer.serialize(state, type);
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
-            throw new ChildStateException(key,
-                    state.getClass().getName() + " cannot be serialized: " + FailureText.of(ex), ex);
+            throw new ChildStateException(key, state.getClass().getName() + " cannot be serialized: "
+                    + JsonStateSerializer.location(ex) + FailureText.of(ex), ex);
         }
     }
 
@@ -122,7 +131,20 @@ public final class StateCodec {
      */
     public Object read(ChildKey key, byte[] bytes, Type type) {
         try {
-            return this.serializer.deserialize(bytes, type);
+            if (!(this.serializer instanceof JsonStateSerializer json)) {
+                return this.serializer.deserialize(bytes, type);
+            }
+            Map<Class<?>, Set<String>> unknown = new LinkedHashMap<>();
+            Object state = json.deserialize(bytes, type,
+                    (owner, name) -> unknown.computeIfAbsent(owner, (_) -> new TreeSet<>()).add(name));
+            unknown.forEach((owner, names) -> {
+                if (this.warned.add(owner)) {
+                    log.warn("The stored state of child {} has the fields {}, which {} does not have. Their values are"
+                            + " lost when the child next saves its state. If a field was renamed, add @JsonAlias with"
+                            + " its former name. This is logged once per class.", key, names, owner.getName());
+                }
+            });
+            return state;
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
             throw new ChildStateException(key,

@@ -193,7 +193,7 @@ class ValueJsonTest {
 
     static final class Closed {
 
-        private final List<String> names = new ArrayList<>();
+        private final List<String> names = List.of();
 
         public List<String> getNames() {
             return List.copyOf(this.names);
