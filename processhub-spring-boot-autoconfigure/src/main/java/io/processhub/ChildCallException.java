@@ -48,8 +48,9 @@ public class ChildCallException extends ProcessHubException {
         CHILD_STOPPED,
 
         /**
-         * The member that the call was sent to has left the cluster. The outcome is
-         * unknown: the call may or may not have been executed.
+         * The member that the call was sent to has left the cluster, or the caller's hub
+         * stopped after sending it. The outcome is unknown: the call may or may not have
+         * been executed.
          */
         MEMBER_GONE,
 
@@ -60,8 +61,8 @@ public class ChildCallException extends ProcessHubException {
         NO_QUORUM,
 
         /**
-         * No response arrived within the timeout. The exception message states how far
-         * the call progressed.
+         * No response arrived within the timeout, so the call may have been executed. The
+         * exception message states how far the call progressed.
          */
         TIMED_OUT,
 

@@ -132,7 +132,8 @@ public sealed interface ChildError {
     }
 
     /**
-     * The operation failed because the member has no quorum.
+     * The operation was not confirmed, because the member lost its quorum. As with
+     * {@link TimedOut}, it may still take effect.
      *
      * @param key the child ID
      * @param visible the number of voters that the member can reach, including itself
@@ -144,7 +145,7 @@ public sealed interface ChildError {
         @Override
         public String message() {
             return "child '" + this.key + "': no quorum, " + new Quorum(false, this.visible, this.required).lack()
-                    + "; retry when the quorum is restored";
+                    + "; retry when the quorum is restored. The operation may still take effect, so check the outcome with find()";
         }
 
     }

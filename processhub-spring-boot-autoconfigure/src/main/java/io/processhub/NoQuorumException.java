@@ -38,7 +38,8 @@ public final class NoQuorumException extends ProcessHubException {
      * the failure or one of its causes is a {@code NoQuorumException}, a
      * {@link ChildCallException} with the reason {@code NO_QUORUM} or from a child that
      * threw a {@code NoQuorumException}, or a failed start, stop or update with a
-     * {@link ChildError.NoQuorum}.
+     * {@link ChildError.NoQuorum}. A call that had already been sent is not included: its
+     * outcome is unknown, and it fails with {@code TIMED_OUT} or {@code MEMBER_GONE}.
      * @param failure any exception, including the wrappers that futures throw
      * @return {@code true} if the failure was caused by a missing quorum
      */

@@ -17,7 +17,8 @@ class NoQuorumMessageTest {
     void messageDoesNotBlameMemberCountWhenLeaseExpired() {
         assertThat(new ChildError.NoQuorum(ChildKey.of("EUR"), 3, 2).message())
             .isEqualTo("child 'EUR': no quorum, 3 voting members are visible, but fewer than the required 2 have"
-                    + " confirmed in time that children may run here; retry when the quorum is restored");
+                    + " confirmed in time that children may run here; retry when the quorum is restored."
+                    + " The operation may still take effect, so check the outcome with find()");
     }
 
 }

@@ -11,8 +11,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
+import io.processhub.ChildCallException.Reason;
 import io.processhub.Claim;
 import io.processhub.MemberId;
+import io.processhub.internal.child.CallResult;
 import io.processhub.internal.child.OutgoingCall;
 import org.jspecify.annotations.Nullable;
 
@@ -250,16 +252,19 @@ final class CallLane {
     }
 
     /**
-     * Remove the calls that have timed out, and return each with a description of its
-     * progress.
+     * Remove the calls that have timed out, and return each with its failure. Only a call
+     * that is still queued can be reported as not executed.
      */
-    synchronized Map<OutgoingCall, String> expired(long now) {
-        Map<OutgoingCall, String> expired = new LinkedHashMap<>();
+    synchronized Map<OutgoingCall, CallResult> expired(long now, boolean quorum) {
+        Map<OutgoingCall, CallResult> expired = new LinkedHashMap<>();
+        String text = quorum ? "timed out waiting for a response; the call was "
+                : "timed out while this member has no quorum; the call was ";
         this.sent.values()
-            .removeIf((call) -> call.isExpired(now) && expired.put(call,
-                    "sent to " + this.sentTo + "; it may have been executed or may still be") == null);
+            .removeIf((call) -> call.isExpired(now) && expired.put(call, CallResult.Failed.of(Reason.TIMED_OUT,
+                    text + "sent to " + this.sentTo + "; it may have been executed or may still be")) == null);
         this.waiting.values()
-            .removeIf((call) -> call.isExpired(now) && expired.put(call, "not executed: " + this.holdReason) == null);
+            .removeIf((call) -> call.isExpired(now) && expired.put(call, CallResult.Failed
+                .of(quorum ? Reason.TIMED_OUT : Reason.NO_QUORUM, text + "not executed: " + this.holdReason)) == null);
         if (this.sent.isEmpty()) {
             this.batchInFlight = 0;
         }

@@ -184,19 +184,15 @@ final class CallLanes implements CallReplies {
      */
     void sweep() {
         long now = System.nanoTime();
+        boolean quorum = this.routes.hasQuorum();
         this.lanes.forEach((key, lane) -> {
             lane.abandoned(this.routes::isMember, now)
                 .forEach((call) -> call.fail(Reason.MEMBER_GONE,
                         "the member that received the call is down; the call may or may not have been executed"));
-            lane.expired(now)
-                .forEach((call, how) -> call.fail(timeout(), "timed out waiting for a response; the call was " + how));
+            lane.expired(now, quorum).forEach(OutgoingCall::complete);
             sendReady(key, lane);
             release(key);
         });
-    }
-
-    private Reason timeout() {
-        return this.routes.hasQuorum() ? Reason.TIMED_OUT : Reason.NO_QUORUM;
     }
 
     private void release(ChildKey key) {
@@ -210,7 +206,7 @@ final class CallLanes implements CallReplies {
         this.ended = reason;
         this.lanes.values().forEach((lane) -> {
             lane.removeQueued().forEach((call) -> call.end(reason));
-            lane.abandonAll().forEach((call) -> call.end(reason));
+            lane.abandonAll().forEach(OutgoingCall::abandon);
         });
         this.lanes.clear();
     }

@@ -9,6 +9,7 @@ import java.util.function.Function;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
+import io.processhub.HubNotRunningException;
 import io.processhub.internal.child.IdempotencyKey;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,9 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
             Throwable cause = (thrown instanceof CompletionException && thrown.getCause() != null) ? thrown.getCause()
                     : thrown;
             if (!(cause instanceof ChildCallException failure)) {
-                return CompletableFuture.failedFuture(cause);
+                // The hub has rejected only the retry, so the outcome is still unknown.
+                return CompletableFuture
+                    .failedFuture((earlier != null && cause instanceof HubNotRunningException) ? earlier : cause);
             }
             boolean unknown = failure.reason() == Reason.MEMBER_GONE || failure.reason() == Reason.CHILD_STOPPED;
             if (unknown && this.deadline - System.nanoTime() > pause) {
@@ -57,7 +60,7 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
      */
     private static ChildCallException afterRetry(ChildCallException last, ChildCallException earlier) {
         return switch (last.reason()) {
-            case TIMED_OUT, NO_QUORUM, OVERLOADED, PARKED, UNKNOWN_CHILD ->
+            case TIMED_OUT, NO_QUORUM, OVERLOADED, PARKED, UNKNOWN_CHILD, NOT_SUPPORTED ->
                 new ChildCallException(last.key(), Reason.TIMED_OUT,
                         "The outcome of the call is unknown; repeat it with the same idempotency key. Last attempt: "
                                 + last.getMessage() + ". Attempt before: " + earlier.getMessage(),

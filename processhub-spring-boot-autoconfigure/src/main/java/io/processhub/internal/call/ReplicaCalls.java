@@ -79,7 +79,7 @@ final class ReplicaCalls implements CallReplies {
         this.open.keySet().forEach((number) -> {
             PendingCall asked = this.open.remove(number);
             if (asked != null) {
-                asked.call().end(reason);
+                asked.call().abandon();
             }
         });
     }

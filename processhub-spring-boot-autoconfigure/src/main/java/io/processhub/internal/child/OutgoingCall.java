@@ -181,6 +181,14 @@ public final class OutgoingCall {
         Threads.virtual("processhub-answer").start(() -> this.future.completeExceptionally(reason));
     }
 
+    /** Fail a call that had already been sent when this member's hub stopped. */
+    public void abandon() {
+        end(new ChildCallException(this.key, Reason.MEMBER_GONE,
+                "child '" + this.key
+                        + "': the hub on the caller's member stopped; the call may or may not have been executed",
+                null));
+    }
+
     private @Nullable Object value(CallResult outcome) throws Throwable {
         return switch (outcome) {
             case CallResult.Shared shared when SharedValues.isReadAs(this.replyType, shared.value()) -> shared.value();

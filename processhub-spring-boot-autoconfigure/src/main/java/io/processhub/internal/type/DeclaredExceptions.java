@@ -6,21 +6,27 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.MissingResourceException;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.util.ClassUtils;
+
 /**
  * Copies a business exception from a child to its caller. The copy consists of the
- * message and the fields that the application's classes declare, as JSON. The cause and
- * the stack trace are not copied.
+ * message and the fields, as JSON. The cause and the stack trace are not copied.
  * <p>
  * The caller instantiates only subtypes of the exceptions that its own interface
- * declares. It runs none of their constructors or deserialization methods.
+ * declares. It runs no deserialization methods, and only constructors of JDK classes.
  */
 public final class DeclaredExceptions {
 
@@ -38,6 +44,20 @@ public final class DeclaredExceptions {
      */
     private static final Set<Class<?>> GENERAL = Set.of(Throwable.class, Exception.class, RuntimeException.class,
             Error.class, InterruptedException.class);
+
+    /**
+     * The getters that supply the constructor arguments of JDK exceptions, whose fields
+     * are not accessible.
+     */
+    private static final Map<String, List<String>> JDK_GETTERS = Map.of("java.sql.SQLException",
+            List.of("getMessage", "getSQLState", "getErrorCode"), "java.nio.file.FileSystemException",
+            List.of("getFile", "getOtherFile", "getReason"), "java.nio.file.InvalidPathException",
+            List.of("getInput", "getReason", "getIndex"), "java.net.URISyntaxException",
+            List.of("getInput", "getReason", "getIndex"), "java.text.ParseException",
+            List.of("getMessage", "getErrorOffset"), "java.time.format.DateTimeParseException",
+            List.of("getMessage", "getParsedString", "getErrorIndex"), "java.util.MissingResourceException",
+            List.of("getMessage", "getClassName", "getKey"), "java.util.regex.PatternSyntaxException",
+            List.of("getDescription", "getPattern", "getIndex"));
 
     private DeclaredExceptions() {
     }
@@ -57,7 +77,11 @@ public final class DeclaredExceptions {
             parts.add(thrown.getMessage());
             for (Field field : fields(thrown.getClass())) {
                 parts.add(field.getName());
-                parts.add(json.write(field.get(thrown), field.getGenericType()));
+                parts.add(ExceptionFields.write(field, field.get(thrown), json));
+            }
+            for (Method getter : jdkGetters(jdkType(thrown.getClass()))) {
+                parts.add(getter.getName() + "()");
+                parts.add(ValueJson.PLAIN.write(getter.invoke(thrown), getter.getReturnType()));
             }
             return json.sendable(ValueJson.PLAIN.write(parts.toArray(new String[0]), String[].class));
         }
@@ -72,25 +96,40 @@ public final class DeclaredExceptions {
      * Recreate an exception, or return null if it is not declared or cannot be created.
      */
     public static @Nullable Throwable read(String className, String written, List<Class<?>> declared, ValueJson json) {
-        for (Class<?> base : declared) {
-            try {
-                Class<?> type = Class.forName(className, false, base.getClassLoader());
-                if (base.isAssignableFrom(type)
-                        && ValueJson.PLAIN.read(written, String[].class) instanceof String[] parts) {
-                    return create(type, parts, json);
-                }
+        try {
+            Class<?> type = ExceptionClasses.find(className, declared);
+            if (type != null && ValueJson.PLAIN.read(written, String[].class) instanceof String[] parts) {
+                Throwable copy = create(type, parts, json);
+                // getMessage() throws here if it needs a field that was not copied.
+                log.trace("Recreated {}: {}", className, copy.getMessage());
+                return copy;
             }
-            catch (ReflectiveOperationException | RuntimeException | LinkageError ex) {
-                log.debug("Failed to recreate {} as a subtype of {}.", className, base.getName(), ex);
-            }
+        }
+        catch (ReflectiveOperationException | RuntimeException | LinkageError ex) {
+            log.debug("Failed to recreate {} as one of {}.", className, declared, ex);
         }
         return null;
     }
 
     private static Throwable create(Class<?> type, String[] parts, ValueJson json) throws ReflectiveOperationException {
-        Class<?> jdkType = type;
-        while (!isOfJdk(jdkType)) {
-            jdkType = jdkType.getSuperclass();
+        Map<String, String> values = new HashMap<>();
+        for (int i = 1; i + 1 < parts.length; i += 2) {
+            values.put(parts[i], parts[i + 1]);
+        }
+        Class<?> jdkType = jdkType(type);
+        List<@Nullable Object> arguments = new ArrayList<>();
+        List<Class<?>> parameters = new ArrayList<>();
+        for (Method getter : jdkGetters(jdkType)) {
+            String value = values.get(getter.getName() + "()");
+            if (value != null) {
+                arguments.add(ValueJson.PLAIN.read(value, getter.getReturnType()));
+                parameters
+                    .add(getter.getName().equals("getParsedString") ? CharSequence.class : getter.getReturnType());
+            }
+        }
+        if (arguments.isEmpty()) {
+            arguments.add(parts[0]);
+            parameters.add(String.class);
         }
         // Call only the JDK superclass's constructor, because the application's own might
         // alter the message. ReflectionFactory is loaded by name to avoid a javac
@@ -98,16 +137,35 @@ public final class DeclaredExceptions {
         Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
         Constructor<?> constructor = (Constructor<?>) factory
             .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
-            .invoke(factory.getMethod("getReflectionFactory").invoke(null), type, jdkType.getConstructor(String.class));
-        Throwable copy = (Throwable) constructor.newInstance(parts[0]);
+            .invoke(factory.getMethod("getReflectionFactory").invoke(null), type,
+                    jdkType.getConstructor(parameters.toArray(new Class<?>[0])));
+        Throwable copy = (Throwable) constructor.newInstance(arguments.toArray());
         for (Field field : fields(type)) {
-            for (int i = 1; i + 1 < parts.length; i += 2) {
-                if (field.getName().equals(parts[i])) {
-                    field.set(copy, json.read(parts[i + 1], field.getGenericType()));
-                }
+            String value = values.get(field.getName());
+            if (value != null) {
+                field.set(copy, ExceptionFields.read(field, value, json));
             }
         }
         return copy;
+    }
+
+    /** Return the JDK class whose constructor initializes a copy of the exception. */
+    private static Class<?> jdkType(Class<?> type) {
+        List<Class<?>> candidates = Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
+            .filter(DeclaredExceptions::isOfJdk)
+            .toList();
+        return Stream
+            .concat(candidates.stream().filter((owner) -> JDK_GETTERS.containsKey(owner.getName())),
+                    candidates.stream().filter((owner) -> ClassUtils.hasConstructor(owner, String.class)))
+            .findFirst()
+            .orElseThrow();
+    }
+
+    private static List<Method> jdkGetters(Class<?> jdkType) {
+        return JDK_GETTERS.getOrDefault(jdkType.getName(), List.of())
+            .stream()
+            .map((name) -> ClassUtils.getMethod(jdkType, name))
+            .toList();
     }
 
     private static boolean isOfJdk(Class<?> type) {

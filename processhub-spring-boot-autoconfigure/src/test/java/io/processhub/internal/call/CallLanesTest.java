@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
+import io.processhub.ChildPausedException;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
@@ -24,6 +25,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.child.CallResult;
+import io.processhub.internal.child.IdempotencyKey;
 import io.processhub.internal.child.IncomingArguments;
 import io.processhub.internal.child.OutgoingCall;
 import io.processhub.internal.json.ValueJson;
@@ -219,6 +221,29 @@ class CallLanesTest {
     }
 
     @Test
+    void sentCallIsNotReportedAsNotExecutedWhenQuorumIsLost() {
+        runsOn(A, 1);
+        CompletableFuture<@Nullable Object> inFlight = call("1", Duration.ZERO);
+        CompletableFuture<@Nullable Object> queued = call("2", Duration.ZERO);
+        this.quorum = false;
+        assertThat(failure(inFlight)).isEqualTo(Reason.TIMED_OUT);
+        assertThat(failure(queued)).isEqualTo(Reason.NO_QUORUM);
+    }
+
+    @Test
+    void rejectedRetryLeavesTheOutcomeUnknown() {
+        for (RuntimeException rejection : List.of(new ChildPausedException(KEY), new HubNotRunningException("test"),
+                new ChildCallException(KEY, Reason.NOT_SUPPORTED, "older version", null))) {
+            Queue<RuntimeException> failures = new ArrayDeque<>(
+                    List.of(new ChildCallException(KEY, Reason.MEMBER_GONE, "down", null), rejection));
+            CallRetries retries = new CallRetries(System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
+                    (_) -> CompletableFuture.failedFuture(failures.remove()));
+            assertThat(failure(retries.start(IdempotencyKey.of("pay", "key", "user")))).isIn(Reason.TIMED_OUT,
+                    Reason.MEMBER_GONE);
+        }
+    }
+
+    @Test
     void childThatAppearsDuringRegistryLookupIsCalled() {
         this.registry.add(new CompletableFuture<>());
         CompletableFuture<@Nullable Object> call = call("1");
@@ -259,8 +284,10 @@ class CallLanesTest {
     void failAllFailsPendingAndLaterCalls() {
         HubNotRunningException reason = new HubNotRunningException("test");
         runsOn(A, 1);
+        CompletableFuture<@Nullable Object> inFlight = call("0");
         CompletableFuture<@Nullable Object> before = call("1");
         this.lanes.failAll(reason);
+        assertThat(failure(inFlight)).isEqualTo(Reason.MEMBER_GONE);
         CompletableFuture<@Nullable Object> after = call("2");
         for (CompletableFuture<?> call : List.of(before, after)) {
             assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> call.get(30, TimeUnit.SECONDS))
