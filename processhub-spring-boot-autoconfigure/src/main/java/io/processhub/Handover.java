@@ -28,8 +28,8 @@ public interface Handover<S> {
      * <p>
      * For a child without a {@code run} method, the hub also calls this method before
      * each call, so that it can undo the call's changes if it throws. For any other
-     * child, it does so before a call with an idempotency key. The method must therefore
-     * be quick and have no side effects.
+     * child, it does so if the call has an idempotency key or the instance has made a
+     * confirmed write. The method must therefore be quick and have no side effects.
      * @return the state, never {@code null}
      */
     S exportState();

@@ -138,7 +138,7 @@ final class Callee {
         try {
             if (target != null) {
                 @Nullable Object[] args = call.args().values(target.types());
-                ticket.begin(isConcurrent());
+                ticket.beginCall(isConcurrent());
                 invoked = true;
                 reply = target.call(this.bean, args);
             }
@@ -165,10 +165,7 @@ final class Callee {
 
     private @Nullable Throwable run(LocalTask task, ChildKey key) {
         ReplyGate.Ticket ticket = this.operations.gate().ticket();
-        // Restarting a concurrent child would reset the backoff of its alarm.
-        if (!isConcurrent()) {
-            ticket.begin(false);
-        }
+        ticket.beginTask(isConcurrent());
         Throwable thrown = task.run(key, this.bean, () -> ticket.rollBack(false));
         try {
             ticket.confirm();

@@ -10,6 +10,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
@@ -152,14 +153,27 @@ final class ReplyGate {
         }
 
         /**
-         * Prepare to undo the call. A child with a {@code run} method can only be
-         * restarted, so that is done only for a call with an idempotency key.
+         * Prepare to undo a call. A child with a {@code run} method can only be
+         * restarted, which is done only if it relies on confirmed writes or idempotency
+         * keys.
          */
-        void begin(boolean concurrent) {
+        void beginCall(boolean concurrent) {
             ChildState current = ReplyGate.this.state.get();
-            if (current != null && (!current.hasRun() || this.keyed != null)) {
+            if (current != null && this.writes != null
+                    && (!current.hasRun() || this.keyed != null || this.writes.read(StateJournal::hasEverStaged))) {
                 this.alone = !concurrent && !current.hasRun();
                 this.savepoint = current.savepoint();
+            }
+        }
+
+        /**
+         * Prepare to undo a callback, unless that takes a restart, which would reset the
+         * backoff of an alarm.
+         */
+        void beginTask(boolean concurrent) {
+            ChildState current = ReplyGate.this.state.get();
+            if (current != null && !concurrent && !current.hasRun()) {
+                beginCall(false);
             }
         }
 

@@ -219,6 +219,10 @@ public final class StateJournal {
         this.lastStaged = ++this.changes;
     }
 
+    public boolean hasEverStaged() {
+        return this.lastStaged > 0;
+    }
+
     public boolean hasStaged() {
         return this.staged;
     }

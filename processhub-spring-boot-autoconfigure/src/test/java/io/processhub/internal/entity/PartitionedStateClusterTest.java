@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -182,6 +183,19 @@ class PartitionedStateClusterTest {
         assertThat(log).contains("Any saved state of child ordinary-");
         StateStore store = member(0).bean(StateSettings.class).store();
         await().until(() -> local.stream().allMatch((id) -> store.peek(ChildKey.of(id)) != null));
+    }
+
+    @Test
+    @Tag("extended")
+    void majorityThatLacksBothCopiesGetsTheStatesBack() {
+        this.cluster.properties("processhub.partition-tolerance.strategy=majority-quorum").start(2);
+        start("ordinary", "memory");
+        Tills.probe.advance(Duration.ofMinutes(11));
+        await().until(() -> this.cluster.hub().children().size() == 40);
+        this.cluster.split(member(3), member(4));
+        await().ignoreExceptions().until(() -> withBalance(0, 0), Objects::nonNull).forEach((id) -> till(0, id).add(1));
+        heal();
+        awaitBalances(100);
     }
 
 }

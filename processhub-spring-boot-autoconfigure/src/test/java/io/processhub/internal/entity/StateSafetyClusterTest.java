@@ -144,13 +144,17 @@ class StateSafetyClusterTest {
     @ParameterizedTest
     @ValueSource(strings = { "durable", "memory", "parallel", "appending", "ordinary", "running" })
     void retryOfAFailedCallAppliesItsChangeOnce(String type) {
-        create(type).add(5);
+        Tills.Till till = create(type);
+        till.add(5);
         Tills.mailFails.add(this.id);
         assertThatThrownBy(() -> keyed().add(100)).hasMessageContaining("mail server");
         assertThat(keyed().add(100)).isEqualTo(105);
         Tills.mailFails.add(this.id);
         assertThatThrownBy(() -> keyed().addLater(100).join()).hasMessageContaining("mail server");
         assertThat(keyed().addLater(100).join()).isEqualTo(205);
+        Tills.mailFails.add(this.id);
+        assertThatThrownBy(() -> till.add(100)).hasMessageContaining("mail server");
+        assertThat(till.add(100)).as("without a key").isEqualTo(305);
     }
 
     @ParameterizedTest
