@@ -11,6 +11,11 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.services.CoreService;
+import com.hazelcast.internal.services.SplitBrainHandlerService;
+import com.hazelcast.spi.impl.servicemanager.impl.ServiceManagerImpl;
+import com.hazelcast.test.Accessors;
+import com.hazelcast.test.HazelcastTestSupport;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
@@ -125,6 +130,10 @@ class PartitionedStateClusterTest {
     void quorumReturnsOnlyWithTheStates() {
         this.cluster.properties("processhub.partition-tolerance.strategy=majority-quorum");
         start("ordinary", "memory");
+        for (int i = 0; i < 3; i++) {
+            ((ServiceManagerImpl) Accessors.getNodeEngineImpl(hazelcast(i)).getServiceManager())
+                .registerService("slow-merge", new SlowMerge());
+        }
         NetworkSwitch.isolateAll(this.cluster.members());
         await().until(() -> this.cluster.members()
             .stream()
@@ -196,6 +205,16 @@ class PartitionedStateClusterTest {
         await().ignoreExceptions().until(() -> withBalance(0, 0), Objects::nonNull).forEach((id) -> till(0, id).add(1));
         heal();
         awaitBalances(100);
+    }
+
+    /** Delays the maps of a member that has rejoined, as a large amount of data would. */
+    private static final class SlowMerge implements CoreService, SplitBrainHandlerService {
+
+        @Override
+        public Runnable prepareMergeRunnable() {
+            return () -> HazelcastTestSupport.sleepSeconds(4);
+        }
+
     }
 
 }

@@ -174,7 +174,7 @@ public final class HazelcastCluster implements Cluster {
             else if (member.localMember()) {
                 parcels.forEach((parcel) -> deliverHere(parcel.message()));
             }
-            else if (this.watch instanceof ClusterWatch opened && opened.isMerging()) {
+            else if (isMerging()) {
                 // This node must not restore a quorum or move a child before its states
                 // have arrived.
                 undelivered(parcels);
@@ -199,6 +199,11 @@ public final class HazelcastCluster implements Cluster {
     @Override
     public boolean isIdle() {
         return this.queues.values().stream().allMatch((to) -> to.others().isIdle());
+    }
+
+    private boolean isMerging() {
+        ClusterWatch opened = this.watch;
+        return opened != null && opened.isMerging();
     }
 
     private void deliverHere(Message message) {
