@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param calls the total number of checks
  * @param up the number of successful checks
  * @param paused whether the monitor is paused
+ * @param since the time of the first check in epoch milliseconds, or 0 if it is unknown
  */
-public record History(String log, long calls, long up, boolean paused) {
+public record History(String log, long calls, long up, boolean paused, long since) {
 
-    public static final History NONE = new History("", 0, 0, false);
+    public static final History NONE = new History("", 0, 0, false, 0);
 
     static final int MAX_RESULTS = 20;
 
@@ -28,9 +29,9 @@ public record History(String log, long calls, long up, boolean paused) {
      * sample, whose checkpoints have a {@code results} list instead of a {@code log}.
      */
     @JsonCreator
-    static History of(@Nullable String log, @Nullable List<CallResult> results, long calls, long up, boolean paused) {
+    static History of(@Nullable String log, @Nullable List<CallResult> results, long calls, long up, boolean paused, @Nullable Long since) {
         return new History((log != null) ? log : log((results != null) ? results.stream() : Stream.empty()), calls, up,
-                paused);
+                paused, (since != null) ? since : 0);
     }
 
     /** Return the latest results, newest first. */
@@ -45,11 +46,11 @@ public record History(String log, long calls, long up, boolean paused) {
     /** Return a copy with the given result added. */
     History with(CallResult result) {
         return new History(log(Stream.concat(Stream.of(result), results().stream())), this.calls + 1,
-                this.up + (result.isUp() ? 1 : 0), this.paused);
+                this.up + (result.isUp() ? 1 : 0), this.paused, (this.calls == 0) ? result.time().toEpochMilli() : this.since);
     }
 
     History paused(boolean paused) {
-        return new History(this.log, this.calls, this.up, paused);
+        return new History(this.log, this.calls, this.up, paused, this.since);
     }
 
     /**
@@ -62,7 +63,7 @@ public record History(String log, long calls, long up, boolean paused) {
                 log(Stream.concat(results().stream(), other.results().stream())
                     .distinct()
                     .sorted(Comparator.comparing(CallResult::time).reversed())),
-                busier.calls, busier.up, this.paused || other.paused);
+                busier.calls, busier.up, this.paused || other.paused, (this.calls == 0 || other.calls == 0) ? busier.since : Math.min(this.since, other.since));
     }
 
 }

@@ -66,16 +66,16 @@ final class Probe implements AutoCloseable {
 
     /**
      * Check a monitor's URL. The request headers identify the monitor, its member and its
-     * epoch. A timeout is reported as a result, not as an exception.
+     * epoch, and summarize its history. A timeout is reported as a result, not as an exception.
      * @return the result, or {@code null} if the child is not active or is a standby
      * @throws InterruptedException if the monitor is being stopped
      */
-    @Nullable CallResult call(ChildContext<UptimeMonitor.Args> child) throws InterruptedException {
+    @Nullable CallResult call(ChildContext<UptimeMonitor.Args> child, History history) throws InterruptedException {
         long asked = System.nanoTime();
-        return (child.isActive() && child.role() == Role.ACTIVE) ? call(request(child, asked)) : null;
+        return (child.isActive() && child.role() == Role.ACTIVE) ? call(request(child, asked, history)) : null;
     }
 
-    private HttpRequest request(ChildContext<UptimeMonitor.Args> child, long asked) {
+    private HttpRequest request(ChildContext<UptimeMonitor.Args> child, long asked, History history) {
         return HttpRequest.newBuilder(resolve(child.args().url()))
             .header("User-Agent", "processhub-sample")
             .header("X-ProcessHub-Child", child.key().value().replaceAll("[^\\x20-\\x7e]", "?"))
@@ -83,6 +83,8 @@ final class Probe implements AutoCloseable {
             .header("X-ProcessHub-Incarnation", Integer.toString(child.incarnation()))
             .header("X-ProcessHub-Epoch", Long.toString(child.epoch()))
             .header("X-ProcessHub-Asked", Long.toString(asked))
+            .header("X-ProcessHub-Since", Long.toString(history.since()))
+            .header("X-ProcessHub-Checks", Long.toString(history.calls()))
             .build();
     }
 

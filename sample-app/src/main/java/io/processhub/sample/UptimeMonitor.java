@@ -175,7 +175,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     }
 
     private void call(ChildContext<Args> child, CallLimit.Permit turn) throws InterruptedException {
-        CallResult result = this.probe.call(child);
+        CallResult result = this.probe.call(child, exportState());
         // Release the permit first, so that a database outage does not delay other
         // monitors.
         turn.end();

@@ -7,9 +7,10 @@ import java.time.Duration;
  *
  * @param title the name in the report
  * @param script the steps from a healthy cluster to the end of the fault
+ * @param stateLoss the loss of state that the scenario permits
  * @param traits the scenario's properties and expectations
  */
-record Fault(String title, Script script, Traits traits) {
+record Fault(String title, Script script, StateLoss stateLoss, Traits traits) {
 
     /**
      * Maximum time from a monitor's {@code isActive()} check to the arrival of its call,
@@ -17,6 +18,20 @@ record Fault(String title, Script script, Traits traits) {
      * machine, and faults never affect the link between them.
      */
     static final Duration IN_FLIGHT = Duration.ofMillis(250);
+
+    /** The loss of state that a scenario permits. */
+    enum StateLoss {
+
+        /** Every state must survive. */
+        NONE,
+
+        /** More members are killed than there are backups. Each loss must be logged. */
+        REPORTED,
+
+        /** All members stop, so no member remains to hold a state or report its loss. */
+        ALL
+
+    }
 
     /** Injects the fault. */
     interface Script {
@@ -40,31 +55,35 @@ record Fault(String title, Script script, Traits traits) {
     }
 
     static Fault of(String title, Script script) {
-        return new Fault(title, script, new Traits(false, false, false, Duration.ZERO, Duration.ofSeconds(5 + 1 + 2)));
+        return new Fault(title, script, StateLoss.NONE, new Traits(false, false, false, Duration.ZERO, Duration.ofSeconds(5 + 1 + 2)));
+    }
+
+    Fault permitting(StateLoss loss) {
+        return new Fault(this.title, this.script, loss, this.traits);
     }
 
     Fault brief() {
-        return new Fault(this.title, this.script, new Traits(true, this.traits.isHarmless, this.traits.isSplit,
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(true, this.traits.isHarmless, this.traits.isSplit,
                 this.traits.longestStop, this.traits.takeover));
     }
 
     Fault harmless() {
-        return new Fault(this.title, this.script, new Traits(this.traits.isBrief, true, this.traits.isSplit,
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, true, this.traits.isSplit,
                 this.traits.longestStop, this.traits.takeover));
     }
 
     Fault split() {
-        return new Fault(this.title, this.script, new Traits(this.traits.isBrief, this.traits.isHarmless, true,
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, this.traits.isHarmless, true,
                 this.traits.longestStop, this.traits.takeover));
     }
 
     Fault stopping(Duration longest) {
-        return new Fault(this.title, this.script, new Traits(this.traits.isBrief, this.traits.isHarmless,
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, this.traits.isHarmless,
                 this.traits.isSplit, longest, this.traits.takeover));
     }
 
     Fault takenOverWithin(Duration longest) {
-        return new Fault(this.title, this.script, new Traits(this.traits.isBrief, this.traits.isHarmless,
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, this.traits.isHarmless,
                 this.traits.isSplit, this.traits.longestStop, longest));
     }
 

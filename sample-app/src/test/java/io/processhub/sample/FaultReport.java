@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * @param strategy the partition tolerance strategy
  * @param fault the scenario
  * @param verdict the analysis of the recorded calls
+ * @param states the analysis of the monitors' states
  * @param silent the time from the fault to the last successful {@code isActive()} check
  * on the members that had to stop
  * @param takenOver the time from the fault until the other members ran every monitor
@@ -18,19 +19,19 @@ import java.util.stream.Stream;
  * @param took the total duration
  * @param errors the number of errors that the hub logged
  */
-record FaultReport(String strategy, Fault fault, Verdict verdict, long silent, long takenOver, long converged,
+record FaultReport(String strategy, Fault fault, Verdict verdict, StateVerdict states, long silent, long takenOver, long converged,
         long took, long errors) {
 
     static final String HEAD = """
-            | strategy | scenario | overlapping calls (monitors) | longest in flight | longest gap | lost | starts | silent after | taken over after | recovered after | errors logged | took |
-            |---|---|---|---|---|---|---|---|---|---|---|---|
+            | strategy | scenario | overlapping calls (monitors) | longest in flight | longest gap | lost | states lost (unreported) | states older | starts | silent after | taken over after | recovered after | errors logged | took |
+            |---|---|---|---|---|---|---|---|---|---|---|---|---|---|
             """;
 
     String row() {
         return Stream
             .of(this.strategy, this.fault.title().replace("|", "\\|"),
                     this.verdict.overlaps().size() + " (" + this.verdict.overlapping().size() + ")",
-                    this.verdict.late() + " ms", this.verdict.gap() + " ms", this.verdict.lost().size(),
+                    this.verdict.late() + " ms", this.verdict.gap() + " ms", this.verdict.lost().size(), this.states.lost().size() + " (" + this.states.unreported().size() + ")", this.states.older().size(),
                     this.verdict.starts().size(), seconds(this.silent), seconds(this.takenOver),
                     seconds(this.converged), this.errors, seconds(this.took))
             .map(Object::toString)

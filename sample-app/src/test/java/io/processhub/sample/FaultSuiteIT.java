@@ -6,6 +6,9 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -59,11 +62,15 @@ class FaultSuiteIT {
     static Stream<Arguments> trials() {
         boolean isBrief = !System.getProperty("faults.form", "brief").equals("full");
         Pattern only = Pattern.compile(System.getProperty("faults.only", ""));
-        return Stream.of(System.getProperty("faults.strategies", FaultSuite.DIVERGENCE).split(","))
-            .flatMap((strategy) -> FaultSuite.faults(isBrief)
-                .stream()
+        List<String> strategies = List.of(System.getProperty("faults.strategies", FaultSuite.DIVERGENCE).split(","));
+        Map<String, List<Fault>> faults = new LinkedHashMap<>();
+        strategies.forEach((strategy) -> faults.put(strategy, FaultSuite.faults(isBrief)));
+        if (isBrief && FaultCluster.SIZE > 2) {
+            faults.putIfAbsent(FaultSuite.DIVERGENCE, List.of(FaultSuite.longPause(true)));
+        }
+        return faults.entrySet().stream().flatMap((entry) -> entry.getValue().stream()
                 .filter((fault) -> only.matcher(fault.title()).find())
-                .map((fault) -> Arguments.of(strategy, fault)));
+                .map((fault) -> Arguments.of(entry.getKey(), fault)));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -75,6 +82,7 @@ class FaultSuiteIT {
         System.out.print(report.details());
         SoftAssertions softly = new SoftAssertions();
         assertRecovered(softly, report);
+        softly.assertThat(report.states().violations(fault.stateLoss())).as("states lost or older: %s", report.states()).isEmpty();
         if (strategy.equals(FaultSuite.DIVERGENCE)) {
             assertOverlapsAreDetected(softly, report);
         }
@@ -92,9 +100,10 @@ class FaultSuiteIT {
      */
     private static FaultReport runScenario(FaultCluster whole, String strategy, Fault fault) throws Exception {
         try {
+            StateCheck states = StateCheck.begin(whole);
             Trial trial = new Trial(whole);
             fault.script().run(trial);
-            return trial.end(strategy, fault);
+            return trial.end(strategy, fault, states);
         }
         catch (Exception | Error ex) {
             stop();
@@ -145,7 +154,7 @@ class FaultSuiteIT {
         }
         stop();
         FaultCluster started = new FaultCluster(Objects.requireNonNull(net), strategy,
-                NoQuorumAssertions.HEALTH_DETAILS, "--logging.level.com.hazelcast=info",
+                NoQuorumAssertions.HEALTH_DETAILS, StateCheck.CHECKPOINT_OPTION, StateCheck.LOG_OPTION, "--logging.level.com.hazelcast=info",
                 "--logging.level.io.processhub.internal.child.ChildThreads=debug");
         cluster = started;
         clusterStrategy = strategy;

@@ -77,7 +77,7 @@ class HistoryTest {
         String kept = "{\"calls\":2,\"up\":1,\"paused\":false,\"results\":["
                 + "{\"time\":\"1970-01-01T00:00:00Z\",\"status\":0,\"millis\":2,\"error\":\"refused at once\"},"
                 + "{\"time\":\"1970-01-01T00:00:01Z\",\"status\":200,\"millis\":1,\"error\":null}]}";
-        assertThat(JSON.readValue(kept, History.class)).isEqualTo(history);
+        assertThat(JSON.readValue(kept, History.class)).isEqualTo(new History(history.log(), 2, 1, false, 0));
         String lengthy = "x".repeat(1000);
         assertThat(JSON.readValue(kept.replace("refused at once", lengthy), History.class).results().getFirst().error())
             .isEqualTo(lengthy);

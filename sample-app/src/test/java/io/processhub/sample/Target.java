@@ -33,8 +33,18 @@ public final class Target implements AutoCloseable {
      * @param asked when the monitor checked {@code isActive()}, on the {@code nanoTime}
      * clock that all JVMs of a machine share
      * @param nanos when the call arrived
+     * @param state the monitor's state before the call
      */
-    record Call(String child, String member, long epoch, int incarnation, long asked, long nanos) {
+    record Call(String child, String member, long epoch, int incarnation, long asked, long nanos, State state) {
+    }
+
+    /**
+     * A summary of a monitor's {@link History}.
+     *
+     * @param since the time of the first check, which changes if the state is lost
+     * @param checks the number of checks
+     */
+    record State(long since, long checks) {
     }
 
     public Target() throws IOException {
@@ -52,7 +62,7 @@ public final class Target implements AutoCloseable {
         long now = System.nanoTime();
         Call call = new Call(header(exchange, "Child"), header(exchange, "Member"),
                 Long.parseLong(header(exchange, "Epoch")), Integer.parseInt(header(exchange, "Incarnation")),
-                Long.parseLong(header(exchange, "Asked")), now);
+                Long.parseLong(header(exchange, "Asked")), now, new State(Long.parseLong(header(exchange, "Since")), Long.parseLong(header(exchange, "Checks"))));
         this.calls.computeIfAbsent(call.child(), (child) -> new ConcurrentLinkedQueue<>()).add(call);
         answer(exchange);
         exchange.close();

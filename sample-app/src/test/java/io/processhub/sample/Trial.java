@@ -210,7 +210,7 @@ final class Trial {
     }
 
     /** Wait for the cluster to recover, and then evaluate the recorded calls. */
-    FaultReport end(String strategy, Fault fault) {
+    FaultReport end(String strategy, Fault fault, StateCheck states) {
         boolean whole = true;
         try {
             await(RECOVERY_TIMEOUT).ignoreExceptions().until(this.cluster::isHealthy);
@@ -223,7 +223,7 @@ final class Trial {
         awaitCalls(end);
         Verdict verdict = Verdict.of(this.cluster.target.calls(), this.cluster.monitors, FaultCluster.INTERVAL,
                 new Span(this.begin, end));
-        return new FaultReport(strategy, fault, verdict, this.silent, this.takenOver,
+        return new FaultReport(strategy, fault, verdict, states.end(fault.stateLoss()), this.silent, this.takenOver,
                 whole ? end - this.healed : Long.MAX_VALUE, end - this.begin, this.cluster.errors() - this.errors);
     }
 

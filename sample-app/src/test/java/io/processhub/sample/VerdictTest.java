@@ -84,7 +84,7 @@ class VerdictTest {
     @Test
     void restartOnTheSameMemberIsAStart() {
         called("A", 1, 0, 1000);
-        this.calls.add(new Target.Call("site", "A", 1, 2, millis(1100), millis(1101)));
+        this.calls.add(new Target.Call("site", "A", 1, 2, millis(1100), millis(1101), new Target.State(1, 1)));
         assertThat(verdict().starts()).hasSize(1);
     }
 
@@ -103,7 +103,7 @@ class VerdictTest {
     }
 
     private void call(String member, long epoch, long asked, long arrived) {
-        this.calls.add(new Target.Call("site", member, epoch, 1, millis(asked), millis(arrived)));
+        this.calls.add(new Target.Call("site", member, epoch, 1, millis(asked), millis(arrived), new Target.State(1, 1)));
     }
 
     private static long millis(long millis) {
