@@ -29,7 +29,8 @@ public record History(String log, long calls, long up, boolean paused, long sinc
      * sample, whose checkpoints have a {@code results} list instead of a {@code log}.
      */
     @JsonCreator
-    static History of(@Nullable String log, @Nullable List<CallResult> results, long calls, long up, boolean paused, @Nullable Long since) {
+    static History of(@Nullable String log, @Nullable List<CallResult> results, long calls, long up, boolean paused,
+            @Nullable Long since) {
         return new History((log != null) ? log : log((results != null) ? results.stream() : Stream.empty()), calls, up,
                 paused, (since != null) ? since : 0);
     }
@@ -46,7 +47,8 @@ public record History(String log, long calls, long up, boolean paused, long sinc
     /** Return a copy with the given result added. */
     History with(CallResult result) {
         return new History(log(Stream.concat(Stream.of(result), results().stream())), this.calls + 1,
-                this.up + (result.isUp() ? 1 : 0), this.paused, (this.calls == 0) ? result.time().toEpochMilli() : this.since);
+                this.up + (result.isUp() ? 1 : 0), this.paused,
+                (this.calls == 0) ? result.time().toEpochMilli() : this.since);
     }
 
     History paused(boolean paused) {
@@ -63,7 +65,8 @@ public record History(String log, long calls, long up, boolean paused, long sinc
                 log(Stream.concat(results().stream(), other.results().stream())
                     .distinct()
                     .sorted(Comparator.comparing(CallResult::time).reversed())),
-                busier.calls, busier.up, this.paused || other.paused, (this.calls == 0 || other.calls == 0) ? busier.since : Math.min(this.since, other.since));
+                busier.calls, busier.up, this.paused || other.paused,
+                (this.calls == 0 || other.calls == 0) ? busier.since : Math.min(this.since, other.since));
     }
 
 }

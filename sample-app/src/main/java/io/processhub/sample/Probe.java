@@ -66,7 +66,8 @@ final class Probe implements AutoCloseable {
 
     /**
      * Check a monitor's URL. The request headers identify the monitor, its member and its
-     * epoch, and summarize its history. A timeout is reported as a result, not as an exception.
+     * epoch, and summarize its history. A timeout is reported as a result, not as an
+     * exception.
      * @return the result, or {@code null} if the child is not active or is a standby
      * @throws InterruptedException if the monitor is being stopped
      */

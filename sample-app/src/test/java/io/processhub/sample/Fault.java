@@ -55,7 +55,8 @@ record Fault(String title, Script script, StateLoss stateLoss, Traits traits) {
     }
 
     static Fault of(String title, Script script) {
-        return new Fault(title, script, StateLoss.NONE, new Traits(false, false, false, Duration.ZERO, Duration.ofSeconds(5 + 1 + 2)));
+        return new Fault(title, script, StateLoss.NONE,
+                new Traits(false, false, false, Duration.ZERO, Duration.ofSeconds(5 + 1 + 2)));
     }
 
     Fault permitting(StateLoss loss) {
@@ -63,28 +64,28 @@ record Fault(String title, Script script, StateLoss stateLoss, Traits traits) {
     }
 
     Fault brief() {
-        return new Fault(this.title, this.script, this.stateLoss, new Traits(true, this.traits.isHarmless, this.traits.isSplit,
-                this.traits.longestStop, this.traits.takeover));
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(true, this.traits.isHarmless,
+                this.traits.isSplit, this.traits.longestStop, this.traits.takeover));
     }
 
     Fault harmless() {
-        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, true, this.traits.isSplit,
-                this.traits.longestStop, this.traits.takeover));
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, true,
+                this.traits.isSplit, this.traits.longestStop, this.traits.takeover));
     }
 
     Fault split() {
-        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, this.traits.isHarmless, true,
-                this.traits.longestStop, this.traits.takeover));
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief,
+                this.traits.isHarmless, true, this.traits.longestStop, this.traits.takeover));
     }
 
     Fault stopping(Duration longest) {
-        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, this.traits.isHarmless,
-                this.traits.isSplit, longest, this.traits.takeover));
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief,
+                this.traits.isHarmless, this.traits.isSplit, longest, this.traits.takeover));
     }
 
     Fault takenOverWithin(Duration longest) {
-        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief, this.traits.isHarmless,
-                this.traits.isSplit, this.traits.longestStop, longest));
+        return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief,
+                this.traits.isHarmless, this.traits.isSplit, this.traits.longestStop, longest));
     }
 
     /** Return how long a call may arrive after a call with a newer epoch. */

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  * @param took the total duration
  * @param errors the number of errors that the hub logged
  */
-record FaultReport(String strategy, Fault fault, Verdict verdict, StateVerdict states, long silent, long takenOver, long converged,
-        long took, long errors) {
+record FaultReport(String strategy, Fault fault, Verdict verdict, StateVerdict states, long silent, long takenOver,
+        long converged, long took, long errors) {
 
     static final String HEAD = """
             | strategy | scenario | overlapping calls (monitors) | longest in flight | longest gap | lost | states lost (unreported) | states older | starts | silent after | taken over after | recovered after | errors logged | took |
@@ -31,9 +31,10 @@ record FaultReport(String strategy, Fault fault, Verdict verdict, StateVerdict s
         return Stream
             .of(this.strategy, this.fault.title().replace("|", "\\|"),
                     this.verdict.overlaps().size() + " (" + this.verdict.overlapping().size() + ")",
-                    this.verdict.late() + " ms", this.verdict.gap() + " ms", this.verdict.lost().size(), this.states.lost().size() + " (" + this.states.unreported().size() + ")", this.states.older().size(),
-                    this.verdict.starts().size(), seconds(this.silent), seconds(this.takenOver),
-                    seconds(this.converged), this.errors, seconds(this.took))
+                    this.verdict.late() + " ms", this.verdict.gap() + " ms", this.verdict.lost().size(),
+                    this.states.lost().size() + " (" + this.states.unreported().size() + ")",
+                    this.states.older().size(), this.verdict.starts().size(), seconds(this.silent),
+                    seconds(this.takenOver), seconds(this.converged), this.errors, seconds(this.took))
             .map(Object::toString)
             .collect(Collectors.joining(" | ", "| ", " |\n"));
     }

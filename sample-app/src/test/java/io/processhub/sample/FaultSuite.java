@@ -51,7 +51,8 @@ final class FaultSuite {
     static List<String> options(String strategy) {
         String prefix = "--processhub.partition-tolerance." + strategy;
         return switch (strategy) {
-            // Restore the default migration, because a handover could hide a lost checkpoint.
+            // Restore the default migration, because a handover could hide a lost
+            // checkpoint.
             case DIVERGENCE -> List.of("--processhub.migration.strategy=cold-swap");
             case DATABASE -> List.of("--processhub.lease-duration=1s");
             case "static-quorum" -> List.of(prefix + ".quorum-size=3", "--processhub.lease-duration=1s");
@@ -92,13 +93,15 @@ final class FaultSuite {
     private static List<Fault> ends() {
         return List.of(Fault.of("kill -9 of one", kill(2)).takenOverWithin(KILLED),
                 Fault.of("kill -9 of the oldest", kill(0)).takenOverWithin(KILLED),
-                Fault.of("kill -9 of two within 10 ms, both restarted at once", kill(1, 3)).permitting(Fault.StateLoss.REPORTED)
+                Fault.of("kill -9 of two within 10 ms, both restarted at once", kill(1, 3))
+                    .permitting(Fault.StateLoss.REPORTED)
                     .takenOverWithin(KILLED)
                     .brief(),
                 Fault.of("rolling restart without delays", restart(ALL.stream().map(List::of).toList())),
                 Fault.of("SIGTERM of two at once, then both restarted", restart(List.of(List.of(1, 3)))),
                 Fault.of("SIGTERM of three at once, then all restarted", restart(List.of(List.of(0, 2, 4)))),
-                Fault.of("SIGTERM of all five, all restarted at once", restart(List.of(ALL))).permitting(Fault.StateLoss.ALL));
+                Fault.of("SIGTERM of all five, all restarted at once", restart(List.of(ALL)))
+                    .permitting(Fault.StateLoss.ALL));
     }
 
     /** Return the scenario that pauses a member until the others have removed it. */
@@ -109,8 +112,7 @@ final class FaultSuite {
 
     private static List<Fault> stops(boolean isBrief) {
         int pauses = isBrief ? 3 : 20;
-        return List.of(
-                longPause(isBrief),
+        return List.of(longPause(isBrief),
                 Fault.of("SIGSTOP of the oldest for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
                     .takenOverWithin(OLDEST_LOST),

@@ -68,7 +68,10 @@ class FaultSuiteIT {
         if (isBrief && FaultCluster.SIZE > 2) {
             faults.putIfAbsent(FaultSuite.DIVERGENCE, List.of(FaultSuite.longPause(true)));
         }
-        return faults.entrySet().stream().flatMap((entry) -> entry.getValue().stream()
+        return faults.entrySet()
+            .stream()
+            .flatMap((entry) -> entry.getValue()
+                .stream()
                 .filter((fault) -> only.matcher(fault.title()).find())
                 .map((fault) -> Arguments.of(entry.getKey(), fault)));
     }
@@ -82,7 +85,9 @@ class FaultSuiteIT {
         System.out.print(report.details());
         SoftAssertions softly = new SoftAssertions();
         assertRecovered(softly, report);
-        softly.assertThat(report.states().violations(fault.stateLoss())).as("states lost or older: %s", report.states()).isEmpty();
+        softly.assertThat(report.states().violations(fault.stateLoss()))
+            .as("states lost or older: %s", report.states())
+            .isEmpty();
         if (strategy.equals(FaultSuite.DIVERGENCE)) {
             assertOverlapsAreDetected(softly, report);
         }
@@ -154,7 +159,8 @@ class FaultSuiteIT {
         }
         stop();
         FaultCluster started = new FaultCluster(Objects.requireNonNull(net), strategy,
-                NoQuorumAssertions.HEALTH_DETAILS, StateCheck.CHECKPOINT_OPTION, StateCheck.LOG_OPTION, "--logging.level.com.hazelcast=info",
+                NoQuorumAssertions.HEALTH_DETAILS, StateCheck.CHECKPOINT_OPTION, StateCheck.LOG_OPTION,
+                "--logging.level.com.hazelcast=info",
                 "--logging.level.io.processhub.internal.child.ChildThreads=debug");
         cluster = started;
         clusterStrategy = strategy;

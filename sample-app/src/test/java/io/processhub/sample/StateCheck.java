@@ -32,7 +32,8 @@ record StateCheck(FaultCluster cluster, Map<String, Target.State> saved, Set<Str
         Map<String, Target.State> saved = new HashMap<>();
         AwaitDefaults.await().until(() -> {
             cluster.recentCalls().byChild().forEach((child, calls) -> saved.put(child, calls.getLast().state()));
-            return saved.keySet().equals(cluster.monitors) && saved.values().stream().allMatch((state) -> state.checks() > 0);
+            return saved.keySet().equals(cluster.monitors)
+                    && saved.values().stream().allMatch((state) -> state.checks() > 0);
         });
         Trial.hold(BACKUP_TIME.plus(FaultCluster.INTERVAL));
         return new StateCheck(cluster, saved, cluster.log().collect(Collectors.toSet()), System.nanoTime());

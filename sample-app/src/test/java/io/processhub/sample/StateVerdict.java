@@ -8,7 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Compares the monitors' states after a fault with those that were saved before it. A state is identified by the time of its first check, so a counter that restarts from zero and catches up still counts as lost.
+ * Compares the monitors' states after a fault with those that were saved before it. A
+ * state is identified by the time of its first check, so a counter that restarts from
+ * zero and catches up still counts as lost.
  *
  * @param lost the monitors whose latest state does not continue the saved one
  * @param unreported the lost states that the hub has not logged
@@ -23,16 +25,24 @@ record StateVerdict(Set<String> lost, Set<String> unreported, Set<String> older)
         Set<String> lost = new TreeSet<>();
         Set<String> older = new TreeSet<>();
         saved.forEach((child, before) -> {
-            List<Target.State> states = calls.byChild().getOrDefault(child, List.of()).stream().map(Target.Call::state).toList();
+            List<Target.State> states = calls.byChild()
+                .getOrDefault(child, List.of())
+                .stream()
+                .map(Target.Call::state)
+                .toList();
             if (states.isEmpty() || states.getLast().since() != before.since()) {
                 lost.add(child);
             }
-            if (states.stream().anyMatch((state) -> state.since() == before.since() && state.checks() < before.checks())) {
+            if (states.stream()
+                .anyMatch((state) -> state.since() == before.since() && state.checks() < before.checks())) {
                 older.add(child);
             }
         });
         Set<String> unreported = new TreeSet<>(lost);
-        unreported.removeAll(log.stream().flatMap((line) -> REPORT.matcher(line).results()).map((match) -> match.group(1)).collect(Collectors.toSet()));
+        unreported.removeAll(log.stream()
+            .flatMap((line) -> REPORT.matcher(line).results())
+            .map((match) -> match.group(1))
+            .collect(Collectors.toSet()));
         return new StateVerdict(lost, unreported, older);
     }
 

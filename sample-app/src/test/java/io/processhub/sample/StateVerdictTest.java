@@ -28,20 +28,24 @@ class StateVerdictTest {
     @Test
     void olderStateThatCatchesUpAlwaysFails() {
         StateVerdict verdict = verdict("", new State(7, 49), new State(7, 500));
-        assertThat(StateLoss.values()).allSatisfy((loss) -> assertThat(verdict.violations(loss)).containsExactly("site-1"));
+        assertThat(StateLoss.values())
+            .allSatisfy((loss) -> assertThat(verdict.violations(loss)).containsExactly("site-1"));
     }
 
     @Test
     void lossMustBeBothPermittedAndReported() {
-        for (String report : List.of("Lost state of child site-1: NO_COPY", "Any saved state of child site-1 is lost")) {
+        for (String report : List.of("Lost state of child site-1: NO_COPY",
+                "Any saved state of child site-1 is lost")) {
             assertThat(verdict(report, EMPTY).violations(StateLoss.REPORTED)).isEmpty();
             assertThat(verdict(report, EMPTY).violations(StateLoss.NONE)).containsExactly("site-1");
-            assertThat(verdict(report.replace("site-1", "site-10"), EMPTY).violations(StateLoss.REPORTED)).containsExactly("site-1");
+            assertThat(verdict(report.replace("site-1", "site-10"), EMPTY).violations(StateLoss.REPORTED))
+                .containsExactly("site-1");
         }
     }
 
     private static StateVerdict verdict(String log, State... states) {
-        Calls calls = Calls.of(IntStream.range(0, states.length).mapToObj((i) -> new Target.Call("site-1", "A", 1, 1, i, i, states[i])));
+        Calls calls = Calls.of(IntStream.range(0, states.length)
+            .mapToObj((i) -> new Target.Call("site-1", "A", 1, 1, i, i, states[i])));
         return StateVerdict.of(Map.of("site-1", new State(7, 50)), calls, List.of(log));
     }
 

@@ -62,7 +62,8 @@ public final class Target implements AutoCloseable {
         long now = System.nanoTime();
         Call call = new Call(header(exchange, "Child"), header(exchange, "Member"),
                 Long.parseLong(header(exchange, "Epoch")), Integer.parseInt(header(exchange, "Incarnation")),
-                Long.parseLong(header(exchange, "Asked")), now, new State(Long.parseLong(header(exchange, "Since")), Long.parseLong(header(exchange, "Checks"))));
+                Long.parseLong(header(exchange, "Asked")), now,
+                new State(Long.parseLong(header(exchange, "Since")), Long.parseLong(header(exchange, "Checks"))));
         this.calls.computeIfAbsent(call.child(), (child) -> new ConcurrentLinkedQueue<>()).add(call);
         answer(exchange);
         exchange.close();

@@ -103,7 +103,8 @@ class VerdictTest {
     }
 
     private void call(String member, long epoch, long asked, long arrived) {
-        this.calls.add(new Target.Call("site", member, epoch, 1, millis(asked), millis(arrived), new Target.State(1, 1)));
+        this.calls
+            .add(new Target.Call("site", member, epoch, 1, millis(asked), millis(arrived), new Target.State(1, 1)));
     }
 
     private static long millis(long millis) {

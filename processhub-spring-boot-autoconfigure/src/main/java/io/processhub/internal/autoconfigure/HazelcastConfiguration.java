@@ -14,6 +14,7 @@ import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
+import io.processhub.internal.hazelcast.BackupZones;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hazelcast.MemberTls;
 import io.processhub.internal.hazelcast.TlsBarrier;
@@ -115,6 +116,7 @@ public class HazelcastConfiguration {
             any.requireSecret();
         }
         any.checkTls(tls);
+        BackupZones.install(any.hazelcast(), properties.cluster().zone());
         TlsBarrier matchingTls = new TlsBarrier(tls, any.hazelcast(), nodes.stream().map(HubNode::cluster).toList());
         return new MinMembersBarrier(() -> any.hazelcast().getCluster().getMembers().size(),
                 properties.cluster().join().minMembers(), joining.maxWait(),
@@ -135,6 +137,7 @@ public class HazelcastConfiguration {
     private static Config complete(Config config, ObjectProvider<HubMaps> maps,
             ObjectProvider<ProcessHubProperties> properties) {
         maps.orderedStream().forEach((some) -> some.addTo(config));
+        BackupZones.addTo(config, properties.getObject().cluster().zone());
         String secret = properties.getObject().cluster().secret();
         return (secret == null) ? config
                 : PropertyValidation.under("processhub.cluster", () -> ClusterSecret.addTo(config, secret));

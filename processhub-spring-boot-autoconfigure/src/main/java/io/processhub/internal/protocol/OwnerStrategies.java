@@ -13,7 +13,7 @@ import io.processhub.RedundancyStrategy;
 public record OwnerStrategies(DistributionStrategy distribution, RedundancyStrategy redundancy) {
 
     public OwnerStrategies {
-        distribution = new TypeFilteringDistribution(distribution);
+        distribution = new ZoneAwareDistribution(new TypeFilteringDistribution(distribution));
     }
 
 }

@@ -9,14 +9,15 @@ import java.util.function.Supplier;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.internal.protocol.ZoneAwareDistribution;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
  * Properties for member discovery and networking. If the application provides its own
- * Hazelcast instance, only the weight, the labels and the member name describe this
- * member; the network settings come from that instance.
+ * Hazelcast instance, only the weight, the labels, the zone and the member name describe
+ * this member; the network settings come from that instance.
  *
  * @param port Port on which this member listens for other members. Unless the join mode
  * is tcp or kubernetes, the first free port of ten consecutive ports is used.
@@ -40,13 +41,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param memberName Stable name that identifies this member when it rejoins with a
  * different address, such as its pod name in a StatefulSet. Two members must never use
  * the same name at the same time. Not set by default.
+ * @param zone Availability zone or other failure domain of this member. If all members
+ * have a zone, backups and the replicas of a child are placed in different zones. Also
+ * sets the label "zone". Not set by default.
  * @param ssl Mutual TLS between members.
  */
 public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("127.0.0.1") String bindAddress,
         @Nullable String name, @Nullable String secret, @DefaultValue("1") int backups, @DefaultValue Join join,
         @DefaultValue("1s") Duration heartbeatInterval, @DefaultValue("5s") Duration heartbeatTimeout,
         @DefaultValue("1.0") double weight, @DefaultValue Map<String, String> labels, @Nullable String memberName,
-        @DefaultValue Ssl ssl) {
+        @Nullable String zone, @DefaultValue Ssl ssl) {
 
     private static final int LAST_PORT = 65_535;
 
@@ -54,6 +58,15 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
         Map<String, String> all = new HashMap<>(labels);
         if (memberName != null && !memberName.isBlank()) {
             all.put(Member.NAME_LABEL, memberName);
+        }
+        zone = (zone == null || zone.isBlank()) ? null : zone.strip();
+        if (zone != null) {
+            String label = all.put("zone", zone);
+            if (label != null && !label.equals(zone)) {
+                throw new IllegalArgumentException("processhub.cluster.zone is '" + zone
+                        + "', but the label 'zone' is '" + label + "'. Remove the label, because the zone sets it.");
+            }
+            all.put(ZoneAwareDistribution.LABEL, zone);
         }
         labels = Map.copyOf(all);
     }

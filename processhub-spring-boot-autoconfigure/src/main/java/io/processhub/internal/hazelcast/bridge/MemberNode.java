@@ -1,9 +1,12 @@
 package io.processhub.internal.hazelcast.bridge;
 
+import java.lang.reflect.Field;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.logging.Level;
 
@@ -21,9 +24,14 @@ import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.nio.Connection;
 import com.hazelcast.internal.nio.ConnectionListener;
+import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
+import com.hazelcast.internal.partition.impl.PartitionStateManagerImpl;
+import com.hazelcast.internal.partition.membergroup.DefaultMemberGroup;
+import com.hazelcast.internal.partition.membergroup.MemberGroupFactory;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.util.ConcurrencyUtil;
 import com.hazelcast.logging.LogListener;
+import com.hazelcast.spi.partitiongroup.MemberGroup;
 import org.jspecify.annotations.Nullable;
 
 /** The local Hazelcast member, which may still be starting. */
@@ -86,6 +94,31 @@ public final class MemberNode {
 
     public @Nullable Member member(UUID id) {
         return this.node.getClusterService().getMember(id);
+    }
+
+    /**
+     * Replace the function that divides the members into partition groups, and rearrange
+     * the existing partitions. A group holds at most one copy of each partition.
+     */
+    public void groupMembers(Function<List<Member>, Collection<List<Member>>> grouping) {
+        InternalPartitionServiceImpl partitions = this.node.partitionService;
+        MemberGroupFactory factory = (members) -> grouping.apply(List.copyOf(members))
+            .stream()
+            .<MemberGroup>map(DefaultMemberGroup::new)
+            .toList();
+        try {
+            Field field = PartitionStateManagerImpl.class.getDeclaredField("memberGroupFactory");
+            field.setAccessible(true);
+            field.set(partitions.getPartitionStateManager(), factory);
+        }
+        catch (ReflectiveOperationException ex) {
+            throw new IllegalStateException(
+                    "Cannot apply processhub.cluster.zone to Hazelcast " + HazelcastInternals.version(), ex);
+        }
+        partitions.updateMemberGroupSize();
+        if (this.node.isMaster()) {
+            partitions.getMigrationManager().triggerControlTask();
+        }
     }
 
     /** Treat a member as failed without waiting for the heartbeat timeout. */

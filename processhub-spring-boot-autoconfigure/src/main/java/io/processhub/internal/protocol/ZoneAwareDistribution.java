@@ -1,0 +1,154 @@
+package io.processhub.internal.protocol;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionContext;
+import io.processhub.DistributionStrategy;
+import io.processhub.LoadSampling;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Spreads the replicas of each child evenly over the zones. If a strategy selects several
+ * owners in one zone, it is called again to rank all members. Replacements come only from
+ * that ranking, so the strategy's restrictions still apply.
+ * <p>
+ * Zones are ignored unless all members have one, because a member without a zone may run
+ * a version that would select different owners.
+ *
+ * @param strategy the delegate
+ */
+public record ZoneAwareDistribution(DistributionStrategy strategy) implements DistributionStrategy {
+
+    /**
+     * The label that holds {@code processhub.cluster.zone}. The label {@code zone} is not
+     * used, because applications may set it without wanting placement to change.
+     */
+    public static final String LABEL = "placement-zone";
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
+        Map<ChildKey, List<Member>> owners = this.strategy.owners(specs, members, copies);
+        return applies(members, copies)
+                ? spread(specs, owners, (crowded) -> this.strategy.owners(crowded, members, members.size())) : owners;
+    }
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
+        Map<ChildKey, List<Member>> owners = this.strategy.owners(specs, context);
+        return applies(context.members(), context.copies())
+                ? spread(specs, owners, (crowded) -> this.strategy.owners(crowded, new RankingContext(context)))
+                : owners;
+    }
+
+    private static boolean applies(List<Member> members, int copies) {
+        return copies > 1 && copies < members.size() && members.stream().noneMatch((member) -> zone(member).isEmpty())
+                && countZones(members) > 1;
+    }
+
+    private static Map<ChildKey, List<Member>> spread(Collection<ChildSpec> specs, Map<ChildKey, List<Member>> owners,
+            Function<List<ChildSpec>, Map<ChildKey, List<Member>>> rank) {
+        List<ChildSpec> crowded = specs.stream()
+            .filter((spec) -> needsSpreading(spec, owners.getOrDefault(spec.key(), List.of())))
+            .toList();
+        if (crowded.isEmpty()) {
+            return owners;
+        }
+        Map<ChildKey, List<Member>> rankings = rank.apply(crowded);
+        Map<ChildKey, List<Member>> result = new LinkedHashMap<>(owners);
+        crowded.forEach((spec) -> result.computeIfPresent(spec.key(),
+                (key, preferred) -> select(preferred, rankings.getOrDefault(key, List.of()))));
+        return result;
+    }
+
+    private static boolean needsSpreading(ChildSpec spec, List<Member> owners) {
+        return countZones(owners) < owners.size()
+                && owners.stream().noneMatch((owner) -> spec.placement().members().contains(owner.name()));
+    }
+
+    /** Select the best member of each zone, then the second best of each, and so on. */
+    private static List<Member> select(List<Member> preferred, List<Member> ranking) {
+        record Candidate(Member member, int rankInZone) {
+        }
+        Map<String, Integer> counts = new HashMap<>();
+        List<Candidate> candidates = new ArrayList<>();
+        for (Member member : Stream.concat(preferred.stream(), ranking.stream()).distinct().toList()) {
+            candidates.add(new Candidate(member, counts.merge(zone(member), 1, Integer::sum)));
+        }
+        return candidates.stream()
+            .sorted(Comparator.comparingInt(Candidate::rankInZone))
+            .limit(preferred.size())
+            .map(Candidate::member)
+            .toList();
+    }
+
+    private static long countZones(List<Member> members) {
+        return members.stream().map(ZoneAwareDistribution::zone).distinct().count();
+    }
+
+    private static String zone(Member member) {
+        return member.labels().getOrDefault(LABEL, "");
+    }
+
+    @Override
+    public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
+        return this.strategy.refusals(specs, context);
+    }
+
+    @Override
+    public Map<MemberId, Double> shares(List<Member> members) {
+        return this.strategy.shares(members);
+    }
+
+    @Override
+    public boolean trustsCaller() {
+        return this.strategy.trustsCaller();
+    }
+
+    @Override
+    public @Nullable LoadSampling loadSampling() {
+        return this.strategy.loadSampling();
+    }
+
+    /** A context that requests one replica for each member. */
+    private record RankingContext(DistributionContext context) implements DistributionContext {
+
+        @Override
+        public int copies() {
+            return this.context.members().size();
+        }
+
+        @Override
+        public List<Member> members() {
+            return this.context.members();
+        }
+
+        @Override
+        public List<MemberId> holders(ChildKey key) {
+            return this.context.holders(key);
+        }
+
+        @Override
+        public Collection<ChildSpec> children() {
+            return this.context.children();
+        }
+
+        @Override
+        public double load(MemberId member) {
+            return this.context.load(member);
+        }
+
+    }
+
+}
