@@ -18,11 +18,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param callsAtOnce the maximum number of concurrent checks on this member
  * @param database the JDBC URL of an optional database that stores the latest result of
  * each monitor
+ * @param mergeResults whether to merge the results of both sides after a partition
  */
 @ConfigurationProperties("sample")
 public record SampleProperties(@DefaultValue("true") boolean demo, @DefaultValue("10s") Duration timeout,
         @DefaultValue("2s") Duration memberTimeout, @DefaultValue("5s") Duration checkpointInterval,
-        @DefaultValue("256") int callsAtOnce, @Nullable String database) {
+        @DefaultValue("256") int callsAtOnce, @Nullable String database, @DefaultValue("true") boolean mergeResults) {
 
     public SampleProperties {
         requirePositive("sample.timeout", timeout);

@@ -38,6 +38,8 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     private final long checkpointInterval;
 
+    private final boolean mergeResults;
+
     private long nextCheckpoint = System.nanoTime();
 
     private History history = History.NONE;
@@ -66,6 +68,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         this.probe = probe;
         this.running = running;
         this.checkpointInterval = properties.checkpointInterval().toNanos();
+        this.mergeResults = properties.mergeResults();
     }
 
     /**
@@ -241,7 +244,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     /** Merge the results of two instances that both ran during a network partition. */
     @Override
     public History merge(History mine, History theirs) {
-        return mine.with(theirs);
+        return this.mergeResults ? mine.with(theirs) : mine;
     }
 
     /**

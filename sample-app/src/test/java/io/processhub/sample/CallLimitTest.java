@@ -18,8 +18,8 @@ class CallLimitTest {
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
 
-    private final CallLimit limit = new CallLimit(
-            new SampleProperties(false, Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(1), 1, null));
+    private final CallLimit limit = new CallLimit(new SampleProperties(false, Duration.ofSeconds(1),
+            Duration.ofSeconds(1), Duration.ofSeconds(1), 1, null, true));
 
     private double meter(String name) {
         return this.meters.get(name).gauge().value();

@@ -51,9 +51,8 @@ final class FaultSuite {
     static List<String> options(String strategy) {
         String prefix = "--processhub.partition-tolerance." + strategy;
         return switch (strategy) {
-            // Restore the default migration, because a handover could hide a lost
-            // checkpoint.
-            case DIVERGENCE -> List.of("--processhub.migration.strategy=cold-swap");
+            // Use the defaults, because a handover or merge can hide a lost state.
+            case DIVERGENCE -> List.of("--processhub.migration.strategy=cold-swap", "--sample.merge-results=false");
             case DATABASE -> List.of("--processhub.lease-duration=1s");
             case "static-quorum" -> List.of(prefix + ".quorum-size=3", "--processhub.lease-duration=1s");
             case "majority-quorum" -> List.of(prefix + ".initial-cluster-size=5", "--processhub.lease-duration=1s");

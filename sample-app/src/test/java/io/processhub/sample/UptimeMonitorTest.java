@@ -22,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 class UptimeMonitorTest {
 
     private static final SampleProperties PROPERTIES = new SampleProperties(false, Duration.ofSeconds(10),
-            Duration.ofSeconds(2), Duration.ofSeconds(5), 10, null);
+            Duration.ofSeconds(2), Duration.ofSeconds(5), 10, null, true);
 
     private final Target target;
 
