@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** Lets a member in a separate JVM close and refuse its connections, as the kit's do. */
 public final class NetworkSwitch {
@@ -34,6 +35,16 @@ public final class NetworkSwitch {
                 .filter((other) -> other != member)
                 .map((other) -> other.network().port())
                 .collect(Collectors.toSet())));
+    }
+
+    /**
+     * Let two clusters with the same name find each other. Both then list all members.
+     */
+    @SuppressWarnings("unchecked")
+    public static void connect(ClusterTestKit one, ClusterTestKit other) {
+        List<TestMember> first = one.members();
+        ((List<TestMember>) ReflectionTestUtils.getField(one, "members")).addAll(other.members());
+        ((List<TestMember>) ReflectionTestUtils.getField(other, "members")).addAll(first);
     }
 
 }

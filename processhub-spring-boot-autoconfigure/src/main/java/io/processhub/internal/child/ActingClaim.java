@@ -103,8 +103,12 @@ final class ActingClaim {
     }
 
     private ChildState stateUnder(Claim claim) {
-        return new ChildState(new StateClaim(this.spec.key(), this.startId, claim.epoch()), this.spec.type(),
-                this.host.checkpoints(), this.executionState, this::superseded);
+        ChildState created = new ChildState(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
+                this.spec.type(), this.host.checkpoints(), this.executionState, this::superseded);
+        if (this.resumed || claim.epoch() != this.start.epoch()) {
+            created.expectEntry();
+        }
+        return created;
     }
 
     private void superseded(long by) {
@@ -167,9 +171,7 @@ final class ActingClaim {
                 }
                 this.wasActive = true;
                 this.state.begin(built);
-                if (this.resumed) {
-                    this.state.expectEntry();
-                }
+
                 standDownUnless(claim);
             }
             else {
@@ -271,7 +273,7 @@ final class ActingClaim {
         }
         ChildState next = stateUnder(claim);
         boolean given = next.begin(instance);
-        next.expectEntry();
+
         if (!given && next.isPersisted() && this.wasActive) {
             throw new ChildStateException(this.spec.key(),
                     "no checkpoint exists, and this instance holds stale state from an earlier epoch", null);

@@ -164,4 +164,18 @@ final class AlarmTimer {
         this.failures.report(this.incarnation.key(), type(), failure);
     }
 
+    /** The retry state of a failing alarm, which outlasts a restart of its child. */
+    record Backoff(int failures, Duration delay, Instant notBefore) {
+    }
+
+    @Nullable Backoff backoff() {
+        return this.delay.isZero() ? null : new Backoff(this.consecutiveFailures.get(), this.delay, this.notBefore);
+    }
+
+    void resume(Backoff backoff) {
+        this.consecutiveFailures.set(backoff.failures());
+        this.delay = backoff.delay();
+        this.notBefore = backoff.notBefore();
+    }
+
 }

@@ -138,7 +138,7 @@ final class Callee {
         try {
             if (target != null) {
                 @Nullable Object[] args = call.args().values(target.types());
-                ticket.beginCall(isConcurrent());
+                ticket.begin(isConcurrent());
                 invoked = true;
                 reply = target.call(this.bean, args);
             }
@@ -165,7 +165,7 @@ final class Callee {
 
     private @Nullable Throwable run(LocalTask task, ChildKey key) {
         ReplyGate.Ticket ticket = this.operations.gate().ticket();
-        ticket.beginTask(isConcurrent());
+        ticket.begin(isConcurrent());
         Throwable thrown = task.run(key, this.bean, () -> ticket.rollBack(false));
         try {
             ticket.confirm();

@@ -73,7 +73,7 @@ public final class ChildState {
     /** The origin that a history gets if the store has no entry. */
     private volatile long newOrigin;
 
-    private volatile boolean entryCreated;
+    private volatile boolean resumed;
 
     private volatile boolean hasRun;
 
@@ -121,7 +121,7 @@ public final class ChildState {
 
     private CompletionStage<StateCopy> load() {
         try {
-            Lineage lineage = this.store.newLineage(this.executionState.needsLease());
+            Lineage lineage = this.store.newLineage(this.executionState.needsLease()).resumed(this.resumed);
             this.newOrigin = (this.newOrigin != 0) ? this.newOrigin : lineage.origin();
             return this.store.open(this.claim.with(lineage));
         }
@@ -168,7 +168,9 @@ public final class ChildState {
         CheckpointWriter lane = this.checkpoints.lane(this.claim, this.store);
         lane.opened(opened);
         byte[] unwritten = lane.begin(opened.version(), this.executionState::holdsClaim, this::onSuperseded);
-        this.entryCreated = unwritten == null && opened.bytes() == null && opened.lineage().origin() >= this.newOrigin;
+        this.startedEmpty.set(this.resumed && unwritten == null && opened.bytes() == null
+                && opened.lineage().origin() >= this.newOrigin);
+        reportLoss();
         ConfirmedWrites confirmed = new ConfirmedWrites(this.claim.key(),
                 reader.apply((unwritten != null) ? unwritten : opened.bytes()), lane, this.executionState,
                 this.checkpoints.entities().saveTimeout(), this::abandon);
@@ -177,11 +179,11 @@ public final class ChildState {
     }
 
     /**
-     * Report a loss if {@link #begin} found no entry although the child has run before.
+     * Record that the child has run before, so that a state is expected. Called before
+     * the state is loaded.
      */
     void expectEntry() {
-        this.startedEmpty.set(this.entryCreated);
-        reportLoss();
+        this.resumed = true;
     }
 
     private void reportLoss() {
@@ -208,10 +210,10 @@ public final class ChildState {
     }
 
     /** Record the bean's current state, or return null if it is not persisted. */
-    @Nullable Savepoint savepoint() {
+    @Nullable Savepoint savepoint(boolean withFields) {
         Binding used = this.binding;
-        return (used == null) ? null : new Savepoint(used.bean(), used.writes(), used.bean().snapshot(),
-                used.writes().read(StateJournal::changes), alarm(), () -> {
+        return (used == null) ? null : new Savepoint(used.bean(), used.writes(),
+                withFields ? used.bean().snapshot() : null, used.writes().read(StateJournal::changes), alarm(), () -> {
                     used.writes().lane().awaitWritten(limit());
                     abandon("a call changed the state and then failed without saving it");
                 });
@@ -291,9 +293,7 @@ public final class ChildState {
         }
         this.refused = true;
         this.executionState.fence();
-        log.warn(
-                "Child {} was fenced: its state is owned by newer epoch {} (local epoch {}). Stopping the local instance.",
-                this.claim.key(), by, this.claim.epoch());
+        this.checkpoints.fenced(this.claim, by);
         this.superseded.accept(by);
     }
 
@@ -575,6 +575,10 @@ public final class ChildState {
 
     private Duration limit() {
         return this.checkpoints.handover().dataWait();
+    }
+
+    boolean isAbandoned() {
+        return this.abandoned.get();
     }
 
     /** Return whether a newer claim owns the state. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.processhub.ChildKey;
 import io.processhub.internal.state.EntitySettings;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChildTimers implements Runnable {
 
     private final EntitySettings settings;
+
+    /** The failing alarms of children that are restarting. */
+    private final Map<ChildKey, AlarmTimer.Backoff> backoffs = new ConcurrentHashMap<>();
 
     private final Map<Incarnation, AlarmTimer> alarms = new ConcurrentHashMap<>();
 
@@ -36,8 +40,12 @@ public final class ChildTimers implements Runnable {
     }
 
     void addAlarm(Incarnation incarnation) {
-        this.alarms.put(incarnation,
-                new AlarmTimer(incarnation, this.settings.clock(), this.dispatcher, this.failures));
+        AlarmTimer timer = new AlarmTimer(incarnation, this.settings.clock(), this.dispatcher, this.failures);
+        AlarmTimer.Backoff backoff = this.backoffs.remove(incarnation.key());
+        if (backoff != null) {
+            timer.resume(backoff);
+        }
+        this.alarms.put(incarnation, timer);
     }
 
     void addEntity(Incarnation incarnation, Passivation passivation) {
@@ -53,6 +61,12 @@ public final class ChildTimers implements Runnable {
     }
 
     void remove(Incarnation incarnation) {
+        AlarmTimer ended = this.alarms.get(incarnation);
+        AlarmTimer.Backoff backoff = (ended != null && incarnation.claim().state().isAbandoned()) ? ended.backoff()
+                : null;
+        if (backoff != null) {
+            this.backoffs.put(incarnation.key(), backoff);
+        }
         this.alarms.remove(incarnation);
         this.entities.remove(incarnation);
     }
@@ -68,6 +82,8 @@ public final class ChildTimers implements Runnable {
 
     @Override
     public synchronized void run() {
+        this.backoffs.values()
+            .removeIf((backoff) -> backoff.notBefore().plusSeconds(60).isBefore(this.settings.clock().instant()));
         if (this.alarms.isEmpty() && this.entities.isEmpty()) {
             this.status = AlarmStatus.NONE;
             return;

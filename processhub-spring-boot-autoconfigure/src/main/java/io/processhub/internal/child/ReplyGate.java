@@ -147,6 +147,9 @@ final class ReplyGate {
 
         private volatile boolean restart;
 
+        /** Whether other calls may have used the bean since the savepoint. */
+        private volatile boolean interleaved;
+
         private Ticket(@Nullable ConfirmedWrites writes, Admission.@Nullable Execute keyed) {
             this.writes = writes;
             this.keyed = keyed;
@@ -157,35 +160,28 @@ final class ReplyGate {
          * restarted, which is done only if it relies on confirmed writes or idempotency
          * keys.
          */
-        void beginCall(boolean concurrent) {
+        void begin(boolean concurrent) {
             ChildState current = ReplyGate.this.state.get();
-            if (current != null && this.writes != null
-                    && (!current.hasRun() || this.keyed != null || this.writes.read(StateJournal::hasEverStaged))) {
+            if (current != null && this.writes != null) {
+                this.interleaved = concurrent;
                 this.alone = !concurrent && !current.hasRun();
-                this.savepoint = current.savepoint();
-            }
-        }
-
-        /**
-         * Prepare to undo a callback, unless that takes a restart, which would reset the
-         * backoff of an alarm.
-         */
-        void beginTask(boolean concurrent) {
-            ChildState current = ReplyGate.this.state.get();
-            if (current != null && !concurrent && !current.hasRun()) {
-                beginCall(false);
+                this.savepoint = current.savepoint(
+                        !current.hasRun() || this.keyed != null || this.writes.read(StateJournal::usesConfirmedWrites));
             }
         }
 
         /** Record that other calls may run before this one ends. */
         void suspend() {
             this.alone = false;
+            this.interleaved = true;
         }
 
         /** Undo the unsaved changes of a call that has thrown an exception. */
         void rollBack(boolean declared) {
             Savepoint before = this.savepoint;
-            this.restart = before != null && before.rollBack(this.alone, declared);
+            // A business exception is too common to restart a child that other calls are
+            // changing.
+            this.restart = before != null && !(declared && this.interleaved) && before.rollBack(this.alone, declared);
         }
 
         /** Start writing what the call has saved so far, without waiting. */

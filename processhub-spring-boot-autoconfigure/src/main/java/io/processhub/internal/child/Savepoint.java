@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The state of a bean before a call or callback. If that code throws, its unsaved changes
  * are undone, because a retry would repeat them and a later write would store them.
  *
- * @param fields the bean's serialized state, or {@code null} if it had none
+ * @param fields the bean's serialized state, or {@code null} if it had none or was not
+ * exported
  * @param changes the value of {@link StateJournal#changes()}
  * @param restart restarts the child from its stored state
  */
@@ -30,7 +31,7 @@ record Savepoint(StatefulBean bean, ConfirmedWrites writes, byte @Nullable [] fi
             this.writes.change((journal) -> journal.restoreAlarm(this.changes, this.alarm));
         }
         byte[] target = (saved != null) ? saved : this.fields;
-        if (!alone && declared || this.writes.read(StateJournal::isDeleted)
+        if (!alone && target == null || this.writes.read(StateJournal::isDeleted)
                 || Arrays.equals(this.bean.snapshot(), target)) {
             return false;
         }

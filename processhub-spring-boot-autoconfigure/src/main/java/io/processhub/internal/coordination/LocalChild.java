@@ -41,7 +41,10 @@ final class LocalChild {
 
     private final long startId;
 
-    /** Whether the record has changed since it was created. */
+    /**
+     * Whether the record has changed since it was created, other than by gaining
+     * replicas.
+     */
     private final boolean resumed;
 
     private RestartPolicy policy;
@@ -98,7 +101,7 @@ final class LocalChild {
         this.revision = row.revision();
         this.args = row.spec().args();
         this.startId = row.startId();
-        this.resumed = row.version() != 1;
+        this.resumed = row.version() != row.claims().size();
         this.claim = claim;
         this.startEpoch = claim.epoch();
         this.policy = policy;

@@ -14,13 +14,23 @@ package io.processhub.internal.runtime;
  * @param cluster identifies the cluster in which the state was last opened, or 0 if
  * unknown. The sides of a partition share this value.
  * @param leased whether a quorum strategy orders the epochs
+ * @param resumed whether the child had already run when the history began, as opposed to
+ * being started
  */
-public record Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased) {
+public record Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased, boolean resumed) {
 
     public static final Lineage UNKNOWN = new Lineage(0, 0, 0, 0, false);
 
     /** The lineage of a state from the database, which belongs to every history. */
     public static final Lineage RELOADED = new Lineage(-1, 0, 0, 0, false);
+
+    public Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased) {
+        this(origin, deletedAt, opener, cluster, leased, false);
+    }
+
+    public Lineage resumed(boolean value) {
+        return new Lineage(this.origin, this.deletedAt, this.opener, this.cluster, this.leased, value);
+    }
 
     /** Return the lineage of the empty history that a deletion begins. */
     public Lineage deleted(long now) {
@@ -36,13 +46,18 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
         return this.origin == other.origin || this.origin == RELOADED.origin || other.origin == RELOADED.origin;
     }
 
-    /** Return whether the two were opened in clusters that formed separately. */
-    boolean isForeignTo(Lineage other) {
-        return this.cluster != other.cluster && this.cluster != 0 && other.cluster != 0;
+    /**
+     * Return whether a stop separates two histories that have different start IDs. It
+     * does not if clusters that formed separately have each started the child.
+     */
+    boolean isSeparatedByStop(Lineage other) {
+        Lineage younger = (this.origin > other.origin) ? this : other;
+        return this.cluster == 0 || other.cluster == 0
+                || this.cluster == other.cluster && this.origin != other.origin && !younger.resumed;
     }
 
     Lineage openedBy(Lineage next) {
-        return new Lineage(this.origin, this.deletedAt, next.opener, next.cluster, next.leased);
+        return new Lineage(this.origin, this.deletedAt, next.opener, next.cluster, next.leased, this.resumed);
     }
 
 }

@@ -93,10 +93,12 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
         if (this.epoch > claim.epoch() || this.epoch == claim.epoch() && this.startId != claim.startId()) {
             return this;
         }
-        if (this.startId != claim.startId()) {
+        // Only a new start discards a state. A child that has already run meets another
+        // start ID if two clusters started it and then merged.
+        if (this.startId != claim.startId() && (!claim.lineage().resumed() || this.lineage.cluster() == 0)) {
             return of(StoredState.opened(null, claim.startId(), claim.epoch()), claim.lineage());
         }
-        StateCopy opened = new StateCopy(this.startId, claim.epoch(), this.version, this.bytes,
+        StateCopy opened = new StateCopy(claim.startId(), claim.epoch(), this.version, this.bytes,
                 this.lineage.openedBy(claim.lineage()), this.last, this.base, false);
         return opened.equals(this) ? this : opened;
     }
@@ -130,7 +132,7 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
      */
     public StateCopy merge(StateCopy other) {
         StateCopy later = (other.epoch > this.epoch) ? other : this;
-        if (this.startId != other.startId && !this.lineage.isForeignTo(other.lineage)) {
+        if (this.startId != other.startId && this.lineage.isSeparatedByStop(other.lineage)) {
             // The child was stopped and started again, which ends its state.
             return later;
         }
@@ -142,7 +144,8 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
                 || winner.epoch == loser.epoch && winner.lineage.equals(loser.lineage);
         Lineage kept = winner.lineage;
         return new StateCopy(later.startId, keepsEpoch ? winner.epoch : loser.epoch + 1, winner.version, winner.bytes,
-                new Lineage(kept.origin(), deletedAt, keepsEpoch ? kept.opener() : 0, kept.cluster(), kept.leased()),
+                new Lineage(kept.origin(), deletedAt, keepsEpoch ? kept.opener() : 0, kept.cluster(), kept.leased(),
+                        kept.resumed()),
                 winner.last, winner.base, this.discarded || other.discarded
                         || loser.hasContent() && !loser.lineage.predates(deletedAt) && !winner.includes(loser));
     }

@@ -127,7 +127,7 @@ public final class Checkpoints {
         String subject = (key != null) ? "child " + key : "some passivated entities";
         String suppressed = this.lossWarnings.next(cause + " " + (key != null), System.nanoTime());
         if (suppressed == null) {
-            log.debug("Lost state of {}: {}", subject, cause);
+            log.info("Lost state of {}: {}", subject, cause);
         }
         else if (conflict) {
             log.warn(
@@ -143,6 +143,18 @@ public final class Checkpoints {
                     subject, suppressed);
         }
         this.losses.accept(new StateLostEvent(key, cause));
+    }
+
+    /**
+     * Log that a newer epoch owns a child's state. A merge fences many children at once.
+     */
+    public void fenced(StateClaim claim, long by) {
+        String suppressed = this.lossWarnings.next("fenced", System.nanoTime());
+        if (suppressed != null) {
+            log.warn(
+                    "Child {} was fenced: its state is owned by newer epoch {} (local epoch {}). Stopping the local instance{}.",
+                    claim.key(), by, claim.epoch(), suppressed);
+        }
     }
 
     void taken() {

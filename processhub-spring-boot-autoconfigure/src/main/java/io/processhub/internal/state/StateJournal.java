@@ -219,8 +219,8 @@ public final class StateJournal {
         this.lastStaged = ++this.changes;
     }
 
-    public boolean hasEverStaged() {
-        return this.lastStaged > 0;
+    public boolean usesConfirmedWrites() {
+        return this.lastStaged > 0 || alarm() != null;
     }
 
     public boolean hasStaged() {

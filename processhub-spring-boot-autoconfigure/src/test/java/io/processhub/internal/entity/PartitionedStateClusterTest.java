@@ -207,6 +207,30 @@ class PartitionedStateClusterTest {
         awaitBalances(100);
     }
 
+    @Test
+    @Tag("extended")
+    void childrenThatANewMemberStartedOnItsOwnKeepTheirState() {
+        String name = "processhub.cluster.name=" + UUID.randomUUID();
+        this.cluster.properties(name);
+        start("ordinary");
+        ClusterTestKit alone = ClusterTestKit.of(Tills.class).properties(name).start(1);
+        try {
+            for (String id : this.ids) {
+                alone.hub().start(ChildSpec.of(id, "ordinary", null)).join().orThrow();
+                alone.hub().client(Tills.Till.class, id).add(1);
+            }
+            // The partition raises the epochs of the old records above those of the new
+            // ones.
+            this.cluster.split(member(2));
+            withBalance(2, 100);
+        }
+        finally {
+            NetworkSwitch.connect(this.cluster, alone);
+        }
+        heal();
+        awaitBalances(100);
+    }
+
     /** Delays the maps of a member that has rejoined, as a large amount of data would. */
     private static final class SlowMerge implements CoreService, SplitBrainHandlerService {
 

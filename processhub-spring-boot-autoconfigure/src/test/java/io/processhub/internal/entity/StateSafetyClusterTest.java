@@ -173,7 +173,7 @@ class StateSafetyClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "durable", "ordinary" })
+    @ValueSource(strings = { "durable", "ordinary", "running", "appending" })
     void alarmThatSetsTheNextAlarmAndThenThrowsIsRetried(String type) {
         Tills.Till till = create(type);
         till.wakeAt(Tills.probe.instant().plusSeconds(1));

@@ -114,4 +114,14 @@ class StateCopyTest {
         assertThat(merged.discarded()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void onlyANewStartDiscardsTheStateOfAnotherStart(boolean resumed) {
+        StateCopy opened = StateCopy.apply(
+                new StateCommand.Open(new StateClaim(KEY, 8, 900, new Lineage(200, 0, 2, 1, false, resumed))),
+                this.real);
+        assertThat(opened.startId()).isEqualTo(8);
+        assertThat(opened.hasContent()).isEqualTo(resumed);
+    }
+
 }
