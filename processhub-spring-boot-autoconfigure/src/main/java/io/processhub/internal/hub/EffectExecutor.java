@@ -226,6 +226,12 @@ final class EffectExecutor {
     }
 
     private void call(Effect.CallMap call) {
+        if (this.cluster.isMerging()) {
+            // This member still considers the others down, and would take over their
+            // children.
+            this.signals.accept(new CoordinatorInput.MapFailed(call.call(), "this member is rejoining the cluster"));
+            return;
+        }
         this.map.apply(call.commands())
             .whenComplete((@Nullable List<@Nullable ChildRecord> rows, @Nullable Throwable failure) -> {
                 if (failure instanceof RejectedCommandsException refused) {

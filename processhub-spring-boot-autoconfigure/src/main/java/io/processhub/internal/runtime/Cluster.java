@@ -62,6 +62,14 @@ public interface Cluster {
      */
     boolean isIdle();
 
+    /**
+     * Return whether this node is rejoining a cluster and has not merged its maps yet. It
+     * sends no messages until then.
+     */
+    default boolean isMerging() {
+        return false;
+    }
+
     /** Receives cluster events. */
     interface Listener {
 

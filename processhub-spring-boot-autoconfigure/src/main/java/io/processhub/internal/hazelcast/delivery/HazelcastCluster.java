@@ -201,7 +201,8 @@ public final class HazelcastCluster implements Cluster {
         return this.queues.values().stream().allMatch((to) -> to.others().isIdle());
     }
 
-    private boolean isMerging() {
+    @Override
+    public boolean isMerging() {
         ClusterWatch opened = this.watch;
         return opened != null && opened.isMerging();
     }
