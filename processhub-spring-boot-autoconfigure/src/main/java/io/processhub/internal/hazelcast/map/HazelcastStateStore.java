@@ -97,7 +97,7 @@ public final class HazelcastStateStore implements StateStore {
     @Override
     public Lineage newLineage(boolean leased) {
         return new Lineage(this.hazelcast.getCluster().getClusterTime(), 0, this.opener,
-                Objects.hash(MemberNode.of(this.hazelcast).clusterId()), leased);
+                Objects.hashCode(MemberNode.of(this.hazelcast).clusterId()), leased);
     }
 
     @Override
