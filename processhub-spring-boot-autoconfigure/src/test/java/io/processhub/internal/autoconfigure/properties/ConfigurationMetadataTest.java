@@ -23,7 +23,7 @@ class ConfigurationMetadataTest {
             "processhub.cluster.labels", "processhub.cluster.member-name", "processhub.cluster.secret",
             "processhub.cluster.join.members", "processhub.cluster.join.kubernetes", "processhub.cluster.ssl.bundle",
             "processhub.cluster.ssl.allowed-names", "processhub.partition-tolerance.static-quorum.quorum-size",
-            "processhub.partition-tolerance.dynamic-quorum.quorum-size");
+            "processhub.partition-tolerance.dynamic-quorum.quorum-size", "processhub.cluster.zone");
 
     private final JsonNode metadata = read();
 
