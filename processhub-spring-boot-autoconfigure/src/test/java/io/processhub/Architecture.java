@@ -82,11 +82,15 @@ final class Architecture {
         table.put("type", List.of("", "protocol", "runtime", "json"));
         table.put("state", List.of("", "protocol", "runtime", "json"));
         table.put("event", List.of("", "runtime"));
-        table.put("child", List.of("", "restart", "protocol", "runtime", "json", "type", "state"));
-        table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "child"));
+        table.put("monitor", List.of("", "runtime"));
+        table.put("persistence", List.of("", "protocol", "runtime", "json", "type", "state"));
+        table.put("mailbox", with(table.get("persistence"), "monitor", "persistence"));
+        table.put("entity", with(table.get("mailbox"), "registry", "mailbox"));
+        table.put("child", with(table.get("mailbox"), "restart", "mailbox", "entity"));
+        table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "type", "event"));
         table.put("hub", with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "json", "type", "state",
-                "event", "child", "call", "source"));
+                "event", "monitor", "persistence", "mailbox", "entity", "child", "call", "source"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime"));
         table.put("hazelcast.tls", List.of("", "runtime"));
         table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.tls"));
@@ -98,8 +102,9 @@ final class Architecture {
         table.put("durability", List.of("", "protocol", "runtime"));
         table.put("cloud", List.of("", "runtime", "hub"));
         table.put("schedule", List.of("", "protocol", "runtime", "type", "hub"));
-        table.put("metrics", List.of("", "restart", "runtime", "type", "state", "child", "hub", "schedule"));
-        table.put("actuate", List.of("", "restart", "runtime", "child", "hub", "schedule", "metrics"));
+        table.put("metrics",
+                List.of("", "restart", "runtime", "type", "state", "monitor", "mailbox", "entity", "hub", "schedule"));
+        table.put("actuate", List.of("", "restart", "runtime", "monitor", "entity", "hub", "schedule", "metrics"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));
         table.put("test", List.copyOf(table.keySet()));
@@ -283,7 +288,9 @@ final class Architecture {
      * Threads that are created in any other way inherit their creator's thread-locals.
      */
     static ArchRule applicationCodeRunsOnIsolatedThreads() {
-        return noClasses().that(in(List.of("child", "call", "event", "source", "state", "type", "hub")))
+        return noClasses()
+            .that(in(List.of("child", "mailbox", "persistence", "entity", "call", "event", "source", "state", "type",
+                    "hub")))
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(
                     describe("a factory method of Thread", (target) -> target.getOwner().isEquivalentTo(Thread.class)

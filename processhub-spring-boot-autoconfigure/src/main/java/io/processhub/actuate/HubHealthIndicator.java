@@ -11,9 +11,9 @@ import io.processhub.Hub;
 import io.processhub.Quorum;
 import io.processhub.internal.actuate.TlsHealth;
 import io.processhub.internal.actuate.UnhealthyChildren;
-import io.processhub.internal.child.BlockedCode;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
+import io.processhub.internal.monitor.BlockedCode;
 import io.processhub.internal.runtime.TlsStatus;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.processhub.actuate;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
-import io.processhub.internal.child.ChildObserver;
 import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.metrics.MeteredHubs;
 import io.processhub.internal.metrics.ObservedChildren;
 import io.processhub.internal.metrics.ScheduleMeters;

@@ -8,7 +8,7 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
-import io.processhub.internal.child.BlockedCode;
+import io.processhub.internal.monitor.BlockedCode;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.Claim;
 import io.processhub.MemberId;
-import io.processhub.internal.child.CallResult;
-import io.processhub.internal.child.OutgoingCall;
+import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.OutgoingCall;
 import org.jspecify.annotations.Nullable;
 
 /**

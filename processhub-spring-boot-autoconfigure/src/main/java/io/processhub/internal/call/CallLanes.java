@@ -11,11 +11,11 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.internal.child.CallReplies;
-import io.processhub.internal.child.CallResult;
-import io.processhub.internal.child.OutgoingCall;
+import io.processhub.internal.mailbox.CallReplies;
+import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.OutgoingCall;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.FailureText;
 import org.jspecify.annotations.Nullable;
 
@@ -118,7 +118,7 @@ final class CallLanes implements CallReplies {
             }
             case CallRoutes.Route.Held held -> {
                 lane.hold(held.reason(), now);
-                if (EntityKeys.isEntity(key)) {
+                if (ChildTraits.of(key).startsOnDemand()) {
                     // An entity may leave no record that would supersede a stale hint.
                     lane.expectAt(null);
                 }
@@ -126,7 +126,7 @@ final class CallLanes implements CallReplies {
             case CallRoutes.Route.Parked parked ->
                 lane.removeQueued().forEach((call) -> call.fail(Reason.PARKED, parked.reason()));
             case CallRoutes.Route.Paused _ -> lane.removeQueued().forEach(OutgoingCall::failAsPaused);
-            case CallRoutes.Route.Unknown _ when EntityKeys.isEntity(key) -> {
+            case CallRoutes.Route.Unknown _ when ChildTraits.of(key).startsOnDemand() -> {
                 lane.pause(now);
                 activate(key, lane);
             }
@@ -232,7 +232,7 @@ final class CallLanes implements CallReplies {
         CallLane lane = this.lanes.get(key);
         if (lane != null) {
             lane.returned(batch, numbers, holder, reason);
-            if (holder == null && EntityKeys.isEntity(key) && lane.isBouncing()) {
+            if (holder == null && ChildTraits.of(key).startsOnDemand() && lane.isBouncing()) {
                 // Calls keep being returned, so request an activation. The entity may
                 // have been passivated without this member's view noticing, because the
                 // registry keeps the record of a removal only briefly.

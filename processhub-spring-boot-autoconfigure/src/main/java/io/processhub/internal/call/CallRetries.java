@@ -10,7 +10,7 @@ import java.util.function.Function;
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.HubNotRunningException;
-import io.processhub.internal.child.IdempotencyKey;
+import io.processhub.internal.mailbox.IdempotencyKey;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 

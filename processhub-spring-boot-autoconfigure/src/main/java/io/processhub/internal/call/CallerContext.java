@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
-import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.mailbox.ChildObserver;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 

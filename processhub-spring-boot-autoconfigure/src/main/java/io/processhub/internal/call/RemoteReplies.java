@@ -6,9 +6,9 @@ import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
 import io.processhub.Claim;
-import io.processhub.internal.child.CallReplies;
-import io.processhub.internal.child.CallResult;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.mailbox.CallReplies;
+import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.protocol.CallMessage;
 import org.jspecify.annotations.Nullable;
 

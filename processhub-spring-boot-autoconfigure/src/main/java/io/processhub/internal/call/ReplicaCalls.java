@@ -10,9 +10,9 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.MemberId;
-import io.processhub.internal.child.CallReplies;
-import io.processhub.internal.child.CallResult;
-import io.processhub.internal.child.OutgoingCall;
+import io.processhub.internal.mailbox.CallReplies;
+import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.OutgoingCall;
 import org.jspecify.annotations.Nullable;
 
 /**

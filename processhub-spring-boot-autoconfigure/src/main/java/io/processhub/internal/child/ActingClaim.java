@@ -9,9 +9,10 @@ import io.processhub.ChildSpec;
 import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.Role;
+import io.processhub.internal.persistence.ChildState;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.StateClaim;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
  * and receives the latest state just before it is promoted. If all replicas are active,
  * none of them has stored state. This class is thread-safe.
  */
-final class ActingClaim {
+public final class ActingClaim {
 
     private static final Logger log = EscapingLogger.of(ActingClaim.class);
 
@@ -92,7 +93,7 @@ final class ActingClaim {
             Consumer<Claim> onClaimApplied) {
         this.spec = start.spec();
         this.resumed = start.resumed();
-        this.startId = EntityKeys.isEntity(this.spec.key()) ? EntityKeys.START_ID : start.startId();
+        this.startId = ChildTraits.of(this.spec.key()).stateStartId(start.startId());
         this.start = start.claim();
         this.host = host;
         this.executionState = executionState;
@@ -131,7 +132,7 @@ final class ActingClaim {
      * deadline takes effect only for a claim with the given epoch, either the current
      * claim or one that arrives afterward.
      */
-    synchronized void limit(long epoch, @Nullable Instant until) {
+    public synchronized void limit(long epoch, @Nullable Instant until) {
         this.limitedEpoch = epoch;
         this.limitedUntil = until;
         limit(this.latest);
@@ -198,7 +199,7 @@ final class ActingClaim {
      * Switch to another claim without blocking, and cancel any promotion in progress. If
      * the new claim promotes a standby, it takes effect once the state has been loaded.
      */
-    synchronized void changeClaim(Claim claim) {
+    public synchronized void changeClaim(Claim claim) {
         limit(claim);
         cancelPromotion();
         if (this.closed) {

@@ -8,6 +8,10 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent;
 import io.processhub.RedundancyStrategy;
+import io.processhub.internal.entity.ChildTimers;
+import io.processhub.internal.mailbox.ChildObserver;
+import io.processhub.internal.mailbox.IncomingCall;
+import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.type.ChildTypes;
@@ -39,7 +43,7 @@ public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Che
         ShutdownFlag shutdownFlag, ExecutionMonitor monitor, ChildTimers timers, BooleanSupplier upgraded) {
 
     /** Return a copy that sends lifecycle signals to the given consumer. */
-    ChildHost with(Consumer<CoordinatorInput> signals) {
+    public ChildHost with(Consumer<CoordinatorInput> signals) {
         return new ChildHost(this.hubId, this.types, this.lease, this.checkpoints, this.returnedCalls, this.observer,
                 this.stateOffers, signals, this.events, this.redundancy, this.shutdownFlag, this.monitor, this.timers,
                 this.upgraded);

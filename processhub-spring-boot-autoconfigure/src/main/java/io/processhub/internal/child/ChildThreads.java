@@ -14,6 +14,10 @@ import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.Role;
+import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.monitor.CarrierStarvationDetector;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.EscapingLogger;

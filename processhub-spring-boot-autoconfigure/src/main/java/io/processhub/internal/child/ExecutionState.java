@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 
+import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.persistence.StateOwner;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * clearing its interrupt status. An interrupt that was meant for {@code run} therefore
  * cannot arrive after the status has been cleared for the cleanup.
  */
-public final class ExecutionState {
+public final class ExecutionState implements StateOwner {
 
     /** The lifecycle phase of an incarnation. */
     enum Phase {
@@ -94,7 +96,8 @@ public final class ExecutionState {
      * Return whether the child may continue working. If the lease has expired, block
      * until the member either renews it or stops the child.
      */
-    boolean isActive() {
+    @Override
+    public boolean isActive() {
         return isRunning() && holdsClaim(false) && isRunning();
     }
 
@@ -108,7 +111,8 @@ public final class ExecutionState {
      * lease has expired, this method blocks like {@link #isActive()}, but only briefly
      * for a child that has to stop.
      */
-    boolean holdsClaim() {
+    @Override
+    public boolean holdsClaim() {
         return holdsClaim(true);
     }
 
@@ -149,12 +153,19 @@ public final class ExecutionState {
         }
     }
 
-    boolean hasLostLease() {
+    @Override
+    public boolean hasLostLease() {
         return this.lostLease;
     }
 
-    boolean needsLease() {
+    @Override
+    public boolean needsLease() {
         return this.lease.isRequired();
+    }
+
+    @Override
+    public Runnable delegate(Runnable task) {
+        return ChildThread.delegate(task);
     }
 
     private boolean isLimited() {
@@ -178,7 +189,8 @@ public final class ExecutionState {
      * Permanently revoke the child's right to run. The caller is responsible for stopping
      * the child.
      */
-    synchronized void fence() {
+    @Override
+    public synchronized void fence() {
         this.fenced = true;
     }
 

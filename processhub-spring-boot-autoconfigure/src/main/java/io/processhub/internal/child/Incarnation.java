@@ -2,7 +2,6 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -11,7 +10,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildCallException;
@@ -20,15 +18,29 @@ import io.processhub.ChildLifecycle;
 import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.RoleAware;
+import io.processhub.internal.entity.Passivation;
+import io.processhub.internal.entity.TimedChild;
+import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.Callee;
+import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.mailbox.ChildObserver;
+import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.mailbox.IncomingArguments;
+import io.processhub.internal.mailbox.IncomingCall;
+import io.processhub.internal.mailbox.LocalTask;
+import io.processhub.internal.mailbox.ReplyGate;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.JvmExit;
+import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
+import io.processhub.internal.persistence.ChildState;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.type.ChildInbox;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.restart.ExitReason;
@@ -40,7 +52,7 @@ import org.slf4j.Logger;
  * ends. Each restart or migration creates a new incarnation. The methods that control an
  * incarnation may be called from any thread and do not block.
  */
-final class Incarnation implements ChildInbox {
+public final class Incarnation implements TimedChild {
 
     private static final Logger log = EscapingLogger.of(Incarnation.class);
 
@@ -102,7 +114,8 @@ final class Incarnation implements ChildInbox {
      * @param claimed tests whether the registry shows that this member has claimed a
      * child
      */
-    Incarnation(Effect.StartChild start, ChildHost host, PrewarmedBeans prewarmedBeans, Predicate<ChildKey> claimed) {
+    public Incarnation(Effect.StartChild start, ChildHost host, PrewarmedBeans prewarmedBeans,
+            Predicate<ChildKey> claimed) {
         this.claimed = claimed;
         this.start = start;
         this.host = host;
@@ -142,7 +155,8 @@ final class Incarnation implements ChildInbox {
         }
     }
 
-    ChildKey key() {
+    @Override
+    public ChildKey key() {
         return this.start.spec().key();
     }
 
@@ -180,7 +194,7 @@ final class Incarnation implements ChildInbox {
 
     /** Return the idle timeout if this is an entity, otherwise null. */
     private @Nullable Duration idleTimeout() {
-        return EntityKeys.isEntity(key()) ? this.host.types().idleTimeout(this.start.spec().type()) : null;
+        return ChildTraits.of(key()).startsOnDemand() ? this.host.types().idleTimeout(this.start.spec().type()) : null;
     }
 
     /**
@@ -197,7 +211,8 @@ final class Incarnation implements ChildInbox {
      * End a child that has no {@code run} method, without a restart. For an entity, this
      * completes the passivation.
      */
-    void complete() {
+    @Override
+    public void complete() {
         this.executionState.complete();
     }
 
@@ -263,7 +278,7 @@ final class Incarnation implements ChildInbox {
      * for the state itself, because waiting would grow its stack, and the thread would
      * keep that memory for as long as it runs.
      */
-    void start() {
+    public void start() {
         CompletionStage<?> loaded = this.acting.prefetchState();
         this.unsubscribe = this.host.types().subscribe(this.start.spec().type(), this);
         loaded.whenComplete((state, failure) -> begin());
@@ -302,7 +317,7 @@ final class Incarnation implements ChildInbox {
      * @param orderly whether the child may finish its current I/O before it is
      * interrupted
      */
-    void stop(boolean orderly) {
+    public void stop(boolean orderly) {
         this.lifecycleNotifier.stopping();
         if (orderly) {
             this.executionState.stop(deferredInterrupt());
@@ -324,7 +339,7 @@ final class Incarnation implements ChildInbox {
         this.offersState = true;
     }
 
-    MigrationPause freezing() {
+    public MigrationPause freezing() {
         return this.freezing;
     }
 
@@ -335,15 +350,26 @@ final class Incarnation implements ChildInbox {
         begin();
     }
 
-    ActingClaim claim() {
+    public ActingClaim claim() {
         return this.acting;
     }
 
-    IncarnationContext context() {
+    public IncarnationContext context() {
         return this.context;
     }
 
-    ChildMailbox mailbox() {
+    @Override
+    public String type() {
+        return this.start.spec().type();
+    }
+
+    @Override
+    public ChildState state() {
+        return this.acting.state();
+    }
+
+    @Override
+    public ChildMailbox mailbox() {
         return this.mailbox;
     }
 
@@ -357,12 +383,8 @@ final class Incarnation implements ChildInbox {
         return thread().isAlive();
     }
 
-    String stack() {
-        return stack(thread());
-    }
-
-    static String stack(Thread thread) {
-        return Arrays.stream(thread.getStackTrace()).map((frame) -> "\tat " + frame).collect(Collectors.joining("\n"));
+    public String stack() {
+        return Threads.stack(thread());
     }
 
     /**

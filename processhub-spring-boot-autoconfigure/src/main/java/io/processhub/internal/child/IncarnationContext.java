@@ -14,6 +14,8 @@ import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.persistence.ConfirmedWrites;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The {@link ChildContext} of one incarnation. This class is thread-safe, because calls
  * to the child run concurrently with its {@code run} method.
  */
-final class IncarnationContext implements ChildContext<@Nullable Object> {
+public final class IncarnationContext implements ChildContext<@Nullable Object> {
 
     private static final Instant LATEST_ALARM = Instant.parse("9999-12-31T23:59:59Z");
 

@@ -1,6 +1,7 @@
 package io.processhub.internal.child;
 
 import io.processhub.ChildSpec;
+import io.processhub.internal.mailbox.ChildObserver;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,6 +3,8 @@ package io.processhub.internal.child;
 import java.util.function.Supplier;
 
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.persistence.ChildState;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.EscapingLogger;
@@ -17,7 +19,7 @@ import org.slf4j.Logger;
  * ready, waits for its {@code run} method to return, and writes its state. The
  * incarnation then ends. If the handover fails, it can resume with the same bean instead.
  */
-final class MigrationPause {
+public final class MigrationPause {
 
     private static final Logger log = EscapingLogger.of(MigrationPause.class);
 
@@ -42,7 +44,7 @@ final class MigrationPause {
      * Pause the incarnation unless the child is not ready to move. Does not block.
      * @param frozen called once the child has been asked to return from {@code run}
      */
-    void begin(Effect.FreezeChild freeze, Runnable frozen) {
+    public void begin(Effect.FreezeChild freeze, Runnable frozen) {
         ChildState kept = this.state.get();
         if (kept.isPreparedForHandOver() && (freeze.forced() || !kept.checksReadiness())) {
             pause(freeze, frozen);

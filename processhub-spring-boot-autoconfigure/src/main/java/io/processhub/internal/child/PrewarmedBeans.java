@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Handover;
+import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
@@ -26,7 +27,7 @@ import org.slf4j.Logger;
  * bean is created on its own virtual thread, and is either used when the child starts or
  * destroyed. This class is thread-safe; only taking a bean can block.
  */
-final class PrewarmedBeans {
+public final class PrewarmedBeans {
 
     private static final Logger log = EscapingLogger.of(PrewarmedBeans.class);
 
@@ -46,7 +47,8 @@ final class PrewarmedBeans {
      * Create an instance without prepared beans.
      * @param signals notified when a bean has been created or its creation has failed
      */
-    PrewarmedBeans(ChildTypes types, StateCodec states, Consumer<CoordinatorInput> signals, ExecutionMonitor monitor) {
+    public PrewarmedBeans(ChildTypes types, StateCodec states, Consumer<CoordinatorInput> signals,
+            ExecutionMonitor monitor) {
         this.monitor = monitor;
         this.types = types;
         this.states = states;

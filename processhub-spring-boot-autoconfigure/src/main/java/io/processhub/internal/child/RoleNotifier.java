@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.Role;
 import io.processhub.RoleAware;
+import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;

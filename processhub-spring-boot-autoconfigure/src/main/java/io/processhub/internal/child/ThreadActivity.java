@@ -3,6 +3,8 @@ package io.processhub.internal.child;
 import java.util.Arrays;
 import java.util.List;
 
+import io.processhub.internal.mailbox.ChildMailbox;
+
 /**
  * Classifies what a thread is doing, based on its stack trace. An interrupt is safe only
  * while the thread is idle. If a virtual thread is blocked on a socket, an interrupt

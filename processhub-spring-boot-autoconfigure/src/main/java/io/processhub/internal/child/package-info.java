@@ -1,6 +1,6 @@
 /**
- * Runs children on this member: their threads, beans, state and incoming calls. Each
- * restart or migration of a child creates a new {@link Incarnation}. Start with
+ * Runs children on this member: their threads, beans, roles and leases. Each restart or
+ * migration of a child creates a new {@link Incarnation}. Start with
  * {@link ChildThreads}, which starts and stops incarnations on behalf of the coordinator.
  *
  * <p>
@@ -20,14 +20,9 @@
  * <ul>
  * <li>An exception that a child throws while its member shuts down does not count as a
  * failure, because the beans that it uses may be closing.</li>
- * <li>When CPU-bound children occupy all carriers, the hub adds carriers to the JVM's
- * scheduler. Dedicated threads for the hub would keep the hub running, but the other
- * children would still starve.</li>
  * <li>State is exported after {@code run} and all calls have returned, so it cannot
  * change between the export and the end of the incarnation. The export runs on its own
  * thread because it may hang, in which case the child resumes with the same bean.</li>
- * <li>When a method returns a future, the child can immediately accept its next call.
- * Otherwise, a child whose reply depends on a later call would deadlock.</li>
  * </ul>
  */
 @NullMarked

@@ -15,9 +15,9 @@ import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.UpdateResult;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -123,7 +123,7 @@ final class PauseRequests {
     }
 
     private @Nullable ChildError rejection(ChildKey key) {
-        if (EntityKeys.isEntity(key)) {
+        if (ChildTraits.of(key).startsOnDemand()) {
             return new ChildError.Refused(key, "an entity cannot be paused or resumed, because any call activates it");
         }
         if (this.member.membership().protocol() < Message.PAUSE_PROTOCOL) {

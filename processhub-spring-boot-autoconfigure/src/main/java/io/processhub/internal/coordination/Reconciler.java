@@ -7,7 +7,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -178,7 +178,7 @@ final class Reconciler {
 
     /** End an entity that has outlived its tombstone, which is evicted within seconds. */
     private void reconcileUnknown(ChildKey key) {
-        LocalChild child = EntityKeys.isEntity(key) ? this.children.get(key) : null;
+        LocalChild child = ChildTraits.of(key).hasTransientRecord() ? this.children.get(key) : null;
         if (child != null && child.isRunningOrFreezing()) {
             this.children.abort(child);
         }

@@ -10,9 +10,8 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.LocalMember;
-import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
 import org.jspecify.annotations.Nullable;
@@ -113,7 +112,7 @@ final class Roles {
      * schedules hand over under every strategy, so that two instances never overlap.
      */
     boolean handsOver(LocalChild child) {
-        boolean exclusive = EntityKeys.isEntity(child.key()) || ScheduleKeys.isSchedule(child.key().value());
+        boolean exclusive = ChildTraits.of(child.key()).neverOverlaps();
         return (exclusive || this.strategies.handsOver()) && ownsState(child);
     }
 

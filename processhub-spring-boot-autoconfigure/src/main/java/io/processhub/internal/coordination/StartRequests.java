@@ -12,9 +12,9 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
@@ -279,7 +279,7 @@ final class StartRequests {
         // Skip entities too, because one that is activated late is passivated again.
         if (!start.call().unlessStopped()) {
             this.lateStarts.add(start.call().request(),
-                    start.inDoubt().stream().filter((key) -> !EntityKeys.isEntity(key)).toList());
+                    start.inDoubt().stream().filter((key) -> !ChildTraits.of(key).startsOnDemand()).toList());
         }
         this.member.outbox().add(new Effect.CompleteStart(start.call().request(), start.result()));
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.Semaphore;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.EscapingLogger;
@@ -51,7 +51,7 @@ final class CheckpointCleaner {
         for (int i = 0; i < rows.size(); i++) {
             ChildRecord after = rows.get(i);
             ChildRecord row = (after != null) ? after : purged(commands.get(i));
-            if (row != null && row.isSettled() && !EntityKeys.isEntity(row.key())
+            if (row != null && row.isSettled() && !ChildTraits.of(row.key()).stateOutlivesRecord()
                     && this.types.hasState(row.spec().type())) {
                 stopped.put(row.key(), row);
             }

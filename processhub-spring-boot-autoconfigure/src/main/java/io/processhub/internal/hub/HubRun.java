@@ -27,17 +27,18 @@ import io.processhub.internal.call.CallerContext;
 import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.call.IncomingCalls;
 import io.processhub.internal.child.ChildHost;
-import io.processhub.internal.child.ChildMailbox;
-import io.processhub.internal.child.ChildObserver;
 import io.processhub.internal.child.ChildThreads;
-import io.processhub.internal.child.ChildTimers;
-import io.processhub.internal.child.ExecutionMonitor;
-import io.processhub.internal.child.ExecutionSettings;
-import io.processhub.internal.child.GuardedObserver;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.coordination.HubCoordinator;
+import io.processhub.internal.entity.ChildTimers;
+import io.processhub.internal.entity.Entities;
 import io.processhub.internal.event.HubListener;
+import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.mailbox.ChildObserver;
+import io.processhub.internal.mailbox.GuardedObserver;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -196,7 +197,8 @@ final class HubRun {
         this.operatorCommands = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate,
                 cluster, this::operate, this.executor);
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
-        this.entities = new Entities(self.id(), this.coordinator::members, this.view, this.requests, types, states);
+        this.entities = new Entities(self.id(), this.coordinator::members, this.view, this.requests::activate, types,
+                states);
         IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, types.json());
         ChildObserver guardedObserver = new GuardedObserver(
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));

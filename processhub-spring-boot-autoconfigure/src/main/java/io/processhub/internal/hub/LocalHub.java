@@ -27,12 +27,12 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.coordination.HubSettings;
-import io.processhub.internal.child.ChildObserver;
-import io.processhub.internal.child.ChildThread;
-import io.processhub.internal.child.ExecutionMonitor;
-import io.processhub.internal.child.ExecutionSettings;
 import io.processhub.internal.event.HubListener;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.mailbox.ChildObserver;
+import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.runtime.Arbiter;
@@ -370,7 +370,7 @@ public final class LocalHub implements Hub {
      * same ID.
      */
     public CompletableFuture<byte @Nullable []> storedState(ChildRecord row) {
-        long startId = EntityKeys.isEntity(row.key()) ? EntityKeys.START_ID : row.startId();
+        long startId = ChildTraits.of(row.key()).stateStartId(row.startId());
         return CompletableFuture.<byte @Nullable []>supplyAsync(() -> {
             StoredState stored = this.states.forType(row.spec().type()).peek(row.key());
             return (stored != null && stored.startId() == startId) ? stored.bytes() : null;

@@ -5,8 +5,8 @@ import java.util.Optional;
 import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.NoQuorumException;
-import io.processhub.internal.child.ChildThread;
 import io.processhub.internal.coordination.HubCoordinator;
+import io.processhub.internal.mailbox.ChildThread;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-import io.processhub.internal.child.AlarmStatus;
+import io.processhub.internal.entity.AlarmStatus;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.runtime.WriteMonitor;
 import org.jspecify.annotations.Nullable;

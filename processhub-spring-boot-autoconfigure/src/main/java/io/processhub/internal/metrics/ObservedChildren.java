@@ -12,7 +12,7 @@ import io.micrometer.observation.transport.ReceiverContext;
 import io.micrometer.observation.transport.SenderContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
-import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.mailbox.ChildObserver;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -59,7 +59,7 @@ public final class DurableRecords {
      * because it exists only while the entity is active.
      */
     public static boolean isDurable(ChildRecord row) {
-        return !EntityKeys.isEntity(row.key()) && !isMarked(row.spec());
+        return !ChildTraits.of(row.key()).hasTransientRecord() && !isMarked(row.spec());
     }
 
     /**

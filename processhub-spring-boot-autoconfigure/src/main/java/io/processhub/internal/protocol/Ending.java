@@ -51,7 +51,7 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
      * @param claim the claim under which the child ended, if any
      */
     ChildSpec addTo(ChildSpec spec, @Nullable Claim claim) {
-        return EntityKeys.isEntity(spec.key()) ? spec : spec.metadata(METADATA,
+        return ChildTraits.of(spec.key()).hasTransientRecord() ? spec : spec.metadata(METADATA,
                 this.outcome + "\n" + ((claim != null) ? claim.member().value() : "") + "\n" + this.detail);
     }
 

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -348,7 +348,7 @@ public final class GrantTable {
     }
 
     private boolean isPassivated(ChildKey key, Instant now) {
-        return EntityKeys.isEntity(key) && millisLeft(this.entries.get(key), now) == 0;
+        return ChildTraits.of(key).hasTransientRecord() && millisLeft(this.entries.get(key), now) == 0;
     }
 
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Member;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
@@ -220,8 +221,8 @@ public final class Synchronizer {
         if (!row.isSettled()) {
             return false;
         }
-        Instant limit = EntityKeys.isEntity(row.key()) ? this.member.now().minus(EntityKeys.TOMBSTONE_RETENTION)
-                : before;
+        Instant limit = ChildTraits.of(row.key()).hasTransientRecord()
+                ? this.member.now().minus(EntityKeys.TOMBSTONE_RETENTION) : before;
         return row.removedAt() < limit.toEpochMilli();
     }
 

@@ -2,7 +2,7 @@ package io.processhub.internal.runtime;
 
 import java.util.Arrays;
 
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +85,7 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
 
     /** An entity's entry stays while it has a state or records a recent deletion. */
     private boolean isRemovedBy(StateCommand.Forget forget) {
-        return this.epoch <= forget.epoch() && (!EntityKeys.isEntity(forget.key())
+        return this.epoch <= forget.epoch() && (!ChildTraits.of(forget.key()).stateOutlivesRecord()
                 || StateEnvelope.decode(this.bytes).isEmpty() && this.lineage.deletedAt() <= forget.deletedBefore());
     }
 

@@ -1,6 +1,8 @@
 package io.processhub.internal.runtime;
 
+import java.util.Arrays;
 import java.util.concurrent.ThreadFactory;
+import java.util.stream.Collectors;
 
 /**
  * Creates the threads on which application code may run. They inherit no thread-local
@@ -43,6 +45,11 @@ public final class Threads implements ThreadFactory {
         Thread thread = newThread(task);
         thread.start();
         return thread;
+    }
+
+    /** Format the current stack trace of a thread. */
+    public static String stack(Thread thread) {
+        return Arrays.stream(thread.getStackTrace()).map((frame) -> "\tat " + frame).collect(Collectors.joining("\n"));
     }
 
 }

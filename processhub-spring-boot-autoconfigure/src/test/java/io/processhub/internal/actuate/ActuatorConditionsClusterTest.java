@@ -16,7 +16,7 @@ import io.processhub.actuate.ProcessHubEndpoint;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.cloud.ChildRoutingAutoConfiguration;
 import io.processhub.cloud.HubDiscoveryAutoConfiguration;
-import io.processhub.internal.child.ChildObserver;
+import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.metrics.MeteredHubs;
 import io.processhub.support.TestCluster;
 import io.processhub.support.WebMember;

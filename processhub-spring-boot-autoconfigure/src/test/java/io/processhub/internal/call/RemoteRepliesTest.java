@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Queue;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.child.CallResult;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.protocol.CallMessage;
 import org.junit.jupiter.api.Test;
 

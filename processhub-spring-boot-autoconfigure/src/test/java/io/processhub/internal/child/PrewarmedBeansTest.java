@@ -8,6 +8,8 @@ import java.util.concurrent.TimeUnit;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.support.TestChildTypes;

@@ -9,7 +9,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Role;
-import io.processhub.internal.child.StandaloneChildRunner;
+import io.processhub.internal.test.StandaloneChildRunner;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 

@@ -10,7 +10,7 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.Role;
-import io.processhub.internal.child.StandaloneChildRunner;
+import io.processhub.internal.test.StandaloneChildRunner;
 import io.processhub.internal.type.ArgsJson;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;

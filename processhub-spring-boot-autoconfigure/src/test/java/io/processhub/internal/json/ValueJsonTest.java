@@ -13,7 +13,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.processhub.ChildKey;
 import io.processhub.Json;
-import io.processhub.internal.child.IncomingArguments;
+import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.type.ArgsJson;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.processhub.internal.autoconfigure.properties;
 
 import java.time.Duration;
 
-import io.processhub.internal.child.ExecutionSettings;
+import io.processhub.internal.monitor.ExecutionSettings;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;

@@ -10,7 +10,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.StateSerializer;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.coordination.LeaseSettings;
-import io.processhub.internal.child.ExecutionSettings;
+import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;

@@ -10,7 +10,7 @@ import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.query.Predicate;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.runtime.StateEnvelope;
 
 /** Selects the entities in the state map whose alarm is due. */
@@ -28,7 +28,8 @@ public final class DueAlarmPredicate implements Predicate<StateKey, StateEntry>,
     @Override
     public boolean apply(Map.Entry<StateKey, StateEntry> entry) {
         Instant alarm = StateEnvelope.alarmOf(entry.getValue().state().bytes());
-        return alarm != null && alarm.toEpochMilli() <= this.now && EntityKeys.isEntity(entry.getKey().child());
+        return alarm != null && alarm.toEpochMilli() <= this.now
+                && ChildTraits.of(entry.getKey().child()).startsOnDemand();
     }
 
     @Override

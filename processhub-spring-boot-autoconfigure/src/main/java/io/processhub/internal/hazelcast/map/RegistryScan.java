@@ -14,8 +14,8 @@ import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +112,7 @@ final class RegistryScan {
      */
     private void compareWithView(ChildRecord mapped) {
         boolean served = mapped.isRemoved() && mapped.claims().isEmpty()
-                && (mapped.removedAt() < this.expiredBefore || EntityKeys.isEntity(mapped.key()));
+                && (mapped.removedAt() < this.expiredBefore || ChildTraits.of(mapped.key()).hasTransientRecord());
         ChildRecord known = this.view.get(mapped.key());
         if ((known == null) ? !served : mapped.isNewerThan(known)) {
             this.newer.add(mapped);

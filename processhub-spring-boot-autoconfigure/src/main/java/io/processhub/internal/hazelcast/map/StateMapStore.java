@@ -13,7 +13,7 @@ import com.hazelcast.map.MapStore;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
-import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.StoredState;
@@ -200,7 +200,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
      * only non-durable entities keep their state in this map.
      */
     private static boolean isStored(StateKey key) {
-        return !EntityKeys.isEntity(key.child());
+        return !ChildTraits.of(key.child()).stateOutlivesRecord();
     }
 
 }

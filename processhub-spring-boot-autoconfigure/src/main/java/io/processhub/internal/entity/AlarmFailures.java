@@ -1,0 +1,43 @@
+package io.processhub.internal.entity;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.LogRateLimiter;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Summarizes the failed alarms of a member in the log, because an outage of another
+ * service fails thousands at once. Thread-safe.
+ */
+final class AlarmFailures {
+
+    private static final Logger log = EscapingLogger.of(AlarmTimer.class);
+
+    private static final long RECENT = Duration.ofMinutes(2).toNanos();
+
+    private final LogRateLimiter limiter = new LogRateLimiter();
+
+    private volatile @Nullable String last;
+
+    private volatile long lastAt;
+
+    void report(ChildKey key, String type, Throwable failure) {
+        this.lastAt = System.nanoTime();
+        this.last = key + ": " + FailureText.withRoot(failure);
+        String suppressed = this.limiter.next(List.of(type, failure.getClass()), System.nanoTime());
+        if (suppressed != null) {
+            log.warn("The alarm of child {} failed; it is retried after a delay that grows from 1 s to 1 min{}.", key,
+                    suppressed, failure);
+        }
+    }
+
+    @Nullable String recent() {
+        return (System.nanoTime() - this.lastAt < RECENT) ? this.last : null;
+    }
+
+}

@@ -1,0 +1,184 @@
+package io.processhub.internal.entity;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.processhub.AlarmListener;
+import io.processhub.internal.mailbox.LocalTask;
+import io.processhub.internal.persistence.ChildState;
+import io.processhub.internal.persistence.ConfirmedWrites;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.state.EntitySettings;
+import io.processhub.internal.state.StateJournal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Invokes a child's {@code onAlarm} method when its alarm is due. The invocation is
+ * queued in the child's mailbox like a call. This class is thread-safe.
+ */
+public final class AlarmTimer {
+
+    private final TimedChild incarnation;
+
+    private final InstantSource clock;
+
+    private final AlarmDispatcher dispatcher;
+
+    private final AlarmFailures failures;
+
+    private final AtomicInteger consecutiveFailures = new AtomicInteger();
+
+    private volatile boolean queued;
+
+    private volatile boolean running;
+
+    private volatile boolean attempted;
+
+    private volatile Duration delay = Duration.ZERO;
+
+    private volatile Instant notBefore = Instant.MIN;
+
+    AlarmTimer(TimedChild incarnation, InstantSource clock, AlarmDispatcher dispatcher, AlarmFailures failures) {
+        this.dispatcher = dispatcher;
+        this.failures = failures;
+        this.incarnation = incarnation;
+        this.clock = clock;
+    }
+
+    String type() {
+        return this.incarnation.type();
+    }
+
+    /**
+     * Queue the alarm if it is due, and return its condition. Called by one thread at a
+     * time; never blocks.
+     */
+    AlarmStatus tick(Instant now) {
+        ChildState state = this.incarnation.state();
+        Instant alarm = state.isAlarmDue(now) ? state.alarm() : null;
+        if (alarm == null) {
+            return AlarmStatus.NONE;
+        }
+        if (!this.queued && !now.isBefore(this.notBefore)) {
+            this.queued = true;
+            this.dispatcher.add(this);
+        }
+        if (!this.delay.isZero()) {
+            return new AlarmStatus(Duration.ZERO, 1, null);
+        }
+        return this.running ? AlarmStatus.NONE : new AlarmStatus(Duration.between(alarm, now), 0, null);
+    }
+
+    /** Put the alarm into the child's mailbox. The dispatcher has reserved a slot. */
+    void submit() {
+        CompletableFuture<Boolean> executed = CompletableFuture.completedFuture(false);
+        try {
+            executed = this.incarnation.submit("onAlarm", this::deliverInSlot);
+        }
+        finally {
+            executed.thenRun(() -> {
+                this.dispatcher.release(this);
+                this.queued = false;
+            });
+        }
+    }
+
+    private void deliverInSlot(Object bean) {
+        if (!this.dispatcher.begin(this)) {
+            return;
+        }
+        this.running = true;
+        try {
+            deliver(bean);
+        }
+        finally {
+            this.attempted = true;
+            this.running = false;
+            this.dispatcher.release(this);
+            // The next alarm must not inherit the trace or the security context of this
+            // one.
+            Threads.virtual("processhub-alarms").start(this.dispatcher::dispatch);
+        }
+    }
+
+    /** Return whether an alarm has been delivered to this incarnation. */
+    boolean wasAttempted() {
+        return this.attempted;
+    }
+
+    /** Return whether the last attempt failed and the next has not begun. */
+    boolean awaitsRetry() {
+        return !this.delay.isZero() && !this.running;
+    }
+
+    /** Return when the alarm is next delivered, or null if none is set. */
+    public @Nullable Instant next() {
+        Instant alarm = this.incarnation.state().alarm();
+        return (alarm != null && alarm.isBefore(this.notBefore)) ? this.notBefore : alarm;
+    }
+
+    /**
+     * Deliver the alarm if it is due, in place of {@link #tick}, for a test kit.
+     * @return completes when the callback's changes are stored
+     */
+    public CompletableFuture<Boolean> deliverNow() {
+        return this.incarnation.submit("onAlarm", (bean) -> {
+            try {
+                deliver(bean);
+            }
+            finally {
+                ConfirmedWrites writes = this.incarnation.state().writes();
+                if (writes != null) {
+                    writes.confirm();
+                }
+            }
+        });
+    }
+
+    private void deliver(Object bean) {
+        ChildState state = this.incarnation.state();
+        ConfirmedWrites writes = state.writes();
+        // Check the alarm again, because a call that was queued first may have changed
+        // it.
+        if (writes == null || !state.isAlarmDue(this.clock.instant())) {
+            return;
+        }
+        long before = writes.read(StateJournal::changes);
+        Instant due = state.alarm();
+        try {
+            ((AlarmListener) bean).onAlarm();
+            writes.change((journal) -> journal.alarmHandled(before));
+            this.delay = Duration.ZERO;
+        }
+        catch (Throwable ex) {
+            writes.change((journal) -> journal.restoreAlarm(before, due));
+            retryLater(ex);
+            throw new LocalTask.ReportedFailure(ex);
+        }
+    }
+
+    private void retryLater(Throwable failure) {
+        this.delay = EntitySettings
+            .alarmRetryDelay(this.consecutiveFailures.updateAndGet((count) -> this.delay.isZero() ? 1 : count + 1));
+        this.notBefore = this.clock.instant().plus(this.delay);
+        this.failures.report(this.incarnation.key(), type(), failure);
+    }
+
+    /** The retry state of a failing alarm, which outlasts a restart of its child. */
+    record Backoff(int failures, Duration delay, Instant notBefore) {
+    }
+
+    @Nullable Backoff backoff() {
+        return this.delay.isZero() ? null : new Backoff(this.consecutiveFailures.get(), this.delay, this.notBefore);
+    }
+
+    void resume(Backoff backoff) {
+        this.consecutiveFailures.set(backoff.failures());
+        this.delay = backoff.delay();
+        this.notBefore = backoff.notBefore();
+    }
+
+}

@@ -1,0 +1,23 @@
+package io.processhub.internal.entity;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.persistence.ChildState;
+import io.processhub.internal.type.ChildInbox;
+
+/** One instance of a child, as its alarm and its idle timeout need it. */
+public interface TimedChild extends ChildInbox {
+
+    ChildKey key();
+
+    String type();
+
+    /** Return the state that belongs to the claim in effect. */
+    ChildState state();
+
+    ChildMailbox mailbox();
+
+    /** End the instance without a restart. */
+    void complete();
+
+}

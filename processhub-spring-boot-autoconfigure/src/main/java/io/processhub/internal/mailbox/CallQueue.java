@@ -1,0 +1,137 @@
+package io.processhub.internal.mailbox;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Predicate;
+
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.ExecutionSettings;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queue of pending calls to one child. It is bounded in count and size so that a
+ * blocked child cannot exhaust the heap. Not thread-safe; guarded by the
+ * {@link ChildMailbox}.
+ */
+final class CallQueue {
+
+    static final int MAX_CALLS = 10_000;
+
+    private final ExecutionMonitor monitor;
+
+    private final Deque<Entry> entries = new ArrayDeque<>(1);
+
+    private long bytes;
+
+    /**
+     * The {@link System#nanoTime()} at which the queue is next scanned for expired calls.
+     */
+    private long earliestDeadline;
+
+    CallQueue(ExecutionMonitor monitor) {
+        this.monitor = monitor;
+    }
+
+    private record Entry(IncomingCall call, long bytes) {
+
+    }
+
+    /**
+     * Add a call to the queue.
+     * @return the reason for rejecting the call, or {@code null} if it was added
+     */
+    @Nullable String offer(IncomingCall call) {
+        dropExpired();
+        if (this.entries.size() >= MAX_CALLS) {
+            return "The call was rejected and not executed: " + MAX_CALLS
+                    + " calls already wait for this child. Retry later.";
+        }
+        long size = call.args().size();
+        String rejection = reserve(size);
+        if (rejection == null) {
+            if (this.entries.isEmpty() || call.deadline() - this.earliestDeadline < 0) {
+                this.earliestDeadline = call.deadline();
+            }
+            this.entries.add(new Entry(call, size));
+        }
+        return rejection;
+    }
+
+    /**
+     * Count the given number of bytes against the queue size limits.
+     * @return the reason for rejecting the call, or {@code null} if the bytes fit
+     */
+    @Nullable String reserve(long size) {
+        // Always accept one call per child. Otherwise, a blocked child that has used up
+        // the member-wide limit would cause the calls to all other children to be
+        // rejected.
+        if (this.bytes > 0) {
+            ExecutionSettings limits = this.monitor.settings();
+            if (this.bytes + size > limits.maxQueuedBytesPerChild()) {
+                return rejection("this child", this.bytes, "max-queued-size-per-child");
+            }
+            long total = this.monitor.queuedBytes().get();
+            if (total + size > limits.maxQueuedBytes()) {
+                return rejection("the children on its member", total, "max-queued-size");
+            }
+        }
+        count(size);
+        return null;
+    }
+
+    private static String rejection(String target, long bytes, String property) {
+        return "The call was rejected and not executed: " + bytes + " bytes of calls already wait for " + target
+                + " (processhub.calls." + property + "). Retry later.";
+    }
+
+    void count(long change) {
+        this.bytes += change;
+        this.monitor.queuedBytes().addAndGet(change);
+    }
+
+    /** Remove and return the oldest call that has not expired, or {@code null}. */
+    @Nullable IncomingCall poll() {
+        for (Entry entry = this.entries.poll(); entry != null; entry = this.entries.poll()) {
+            count(-entry.bytes());
+            if (!entry.call().isExpired()) {
+                return entry.call();
+            }
+        }
+        return null;
+    }
+
+    /** Drop expired calls. Their callers have timed out and expect no response. */
+    void dropExpired() {
+        if (!this.entries.isEmpty() && System.nanoTime() - this.earliestDeadline >= 0) {
+            remove(IncomingCall::isExpired);
+            // Wait 10 ms before the next scan, so that not every call triggers one.
+            this.earliestDeadline = System.nanoTime() + 10_000_000;
+        }
+    }
+
+    List<IncomingCall> remove(Predicate<IncomingCall> condition) {
+        List<IncomingCall> removed = new ArrayList<>();
+        for (int left = this.entries.size(); left > 0; left--) {
+            Entry entry = this.entries.remove();
+            if (condition.test(entry.call())) {
+                removed.add(entry.call());
+                count(-entry.bytes());
+            }
+            else {
+                this.entries.add(entry);
+            }
+        }
+        return removed;
+    }
+
+    boolean contains(Predicate<IncomingCall> condition) {
+        return this.entries.stream().map(Entry::call).anyMatch(condition);
+    }
+
+    boolean isEmpty() {
+        return this.entries.isEmpty();
+    }
+
+}

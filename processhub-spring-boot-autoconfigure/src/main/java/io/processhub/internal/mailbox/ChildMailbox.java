@@ -1,0 +1,456 @@
+package io.processhub.internal.mailbox;
+
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.processhub.ChildCallException.Reason;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.JvmExit;
+import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.type.ChildMethods;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Queues and executes the calls to one incarnation of a child.
+ * <p>
+ * Calls wait until the incarnation has started. Each then runs on its own thread, one at
+ * a time unless the child is {@link io.processhub.Concurrent}, and only while the
+ * incarnation is active. When the incarnation has to stop, calls that have not started
+ * are returned to their callers.
+ * <p>
+ * This class is thread-safe, and holds no lock while it invokes a callback.
+ */
+public final class ChildMailbox implements ExecutionMonitor.Backlog {
+
+    private static final Logger log = EscapingLogger.of(ChildMailbox.class);
+
+    /**
+     * The interval, in nanoseconds, at which a closing mailbox checks whether a running
+     * call is itself shutting down the application. Most calls finish before the first
+     * check.
+     */
+    private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final ChildThread main;
+
+    private final ThreadFactory threads;
+
+    private final BooleanSupplier active;
+
+    private final Runnable restart;
+
+    private final Callee.Operations operations;
+
+    private final Consumer<List<IncomingCall>> returnedCalls;
+
+    private final Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver;
+
+    private final CallQueue waiting;
+
+    private final Map<Thread, ChildThread> running = new HashMap<>(2);
+
+    private final CallStartLatch startLatch = new CallStartLatch();
+
+    /** The call target, or {@code null} until the bean has been created. */
+    private @Nullable Callee callee;
+
+    private boolean closed;
+
+    /**
+     * Whether this mailbox is registered with the {@link ExecutionMonitor}, which
+     * periodically drops its expired calls.
+     */
+    private boolean monitored;
+
+    /**
+     * Create the mailbox of an incarnation whose bean has not been created yet.
+     * @param main the thread that creates and runs the bean
+     * @param threads creates the threads that execute calls
+     * @param active whether the incarnation is active; may block briefly
+     * @param restart restarts the incarnation; must not block
+     * @param returnedCalls receives calls that are not executed; must not block
+     * @param callObserver called when a call starts; returns a callback for its end
+     */
+    public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
+            Callee.Operations operations, Consumer<List<IncomingCall>> returnedCalls,
+            Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
+        this.main = main;
+        this.callObserver = callObserver;
+        this.operations = operations;
+        this.threads = threads;
+        this.active = active;
+        this.restart = restart;
+        this.returnedCalls = returnedCalls;
+        this.waiting = new CallQueue(main.monitor());
+        main.serve(this);
+    }
+
+    /** Create the mailbox of a bean that has no stored state. */
+    public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
+            Consumer<byte[]> merging, Consumer<List<IncomingCall>> returnedCalls,
+            Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
+        this(main, threads, active, restart,
+                new Callee.Operations(new ReplyGate(() -> null, InstantSource.system()), merging, () -> {
+                }), returnedCalls, callObserver);
+    }
+
+    /**
+     * Accept the given calls, failing any that exceed the queue limits.
+     * @return {@code false} if the incarnation is stopping or has ended
+     */
+    public boolean offer(List<IncomingCall> calls) {
+        List<Runnable> rejections = new ArrayList<>(0);
+        synchronized (this) {
+            if (this.closed) {
+                return false;
+            }
+            for (IncomingCall call : calls) {
+                String rejection = accept(call);
+                if (rejection != null) {
+                    rejections.add(() -> call.fail(Reason.OVERLOADED, rejection));
+                }
+            }
+        }
+        rejections.forEach(Runnable::run);
+        return true;
+    }
+
+    /**
+     * Start or queue a call.
+     * @return the reason for rejecting the call, or {@code null} if it was accepted
+     */
+    private @Nullable String accept(IncomingCall call) {
+        Callee opened = this.callee;
+        if (opened != null && opened.isConcurrent()) {
+            // Count a concurrent call against the queue limits although it is not queued,
+            // because its arguments occupy memory while it runs.
+            long size = call.args().size();
+            String rejection = this.waiting.reserve(size);
+            if (rejection == null) {
+                start(call, opened, size);
+            }
+            return rejection;
+        }
+        if (opened != null && this.running.isEmpty() && this.waiting.isEmpty()) {
+            start(call, opened, 0);
+            return null;
+        }
+        notifyAll();
+        monitor();
+        return this.waiting.offer(call);
+    }
+
+    private synchronized void monitor() {
+        if (!this.monitored) {
+            this.monitored = true;
+            this.main.monitor().backlogs().add(this);
+        }
+    }
+
+    /** Drop the calls whose callers have timed out. */
+    @Override
+    public synchronized void dropExpired() {
+        this.waiting.dropExpired();
+        boolean promised = this.callee != null && this.callee.dropExpiredReplies();
+        if (this.waiting.isEmpty() && !promised) {
+            this.monitored = false;
+            this.main.monitor().backlogs().remove(this);
+        }
+        startQueuedCalls();
+    }
+
+    /** Handle a {@link DeadlockProbe}, or the cancellation of a deadlocked call. */
+    public void control(IncomingCall control) {
+        if (control.method().equals(DeadlockProbe.CANCEL)) {
+            String id = control.context().getOrDefault(DeadlockProbe.CALL_ID, "");
+            String message = control.context().getOrDefault(DeadlockProbe.MESSAGE, "");
+            cancel(id).forEach((call) -> call.fail(Reason.OVERLOADED, message));
+        }
+        else {
+            forward(DeadlockProbe.read(control.context()));
+        }
+        control.reply(new CallResult.Shared(null));
+    }
+
+    private synchronized List<IncomingCall> cancel(String id) {
+        return this.waiting.remove((call) -> call.hasId(id));
+    }
+
+    /**
+     * Find the threads that keep the probe's most recent call from completing, and
+     * forward the probe along the calls that those threads wait for.
+     */
+    private void forward(DeadlockProbe probe) {
+        String id = probe.hops().getLast().callId();
+        DeadlockProbe.State state = DeadlockProbe.State.RUNNING;
+        List<ChildThread> blockers = new ArrayList<>();
+        synchronized (this) {
+            this.running.values().stream().filter((thread) -> thread.executes(id)).forEach(blockers::add);
+            if (blockers.isEmpty() && (this.closed || this.waiting.contains((call) -> call.hasId(id)))) {
+                state = this.closed ? DeadlockProbe.State.HELD : DeadlockProbe.State.QUEUED;
+                blockers.addAll(this.running.values());
+                if (waitsForMainThread()) {
+                    blockers.add(this.main);
+                }
+            }
+        }
+        for (ChildThread blocker : blockers) {
+            CallDependency awaited = blocker.awaited();
+            if (awaited != null) {
+                awaited.probe(probe.arrived(state));
+            }
+        }
+    }
+
+    /**
+     * Return whether calls have to wait for the child's main thread, because the child is
+     * still initializing or is stopping.
+     */
+    synchronized boolean waitsForMainThread() {
+        return this.callee == null || this.closed;
+    }
+
+    /**
+     * Return whether calls are executed concurrently. Always {@code false} before the
+     * bean has been created.
+     */
+    public synchronized boolean isConcurrent() {
+        return this.callee != null && this.callee.isConcurrent();
+    }
+
+    /** Start executing calls on the given bean. */
+    public synchronized void open(Object bean, ChildMethods methods) {
+        this.callee = new Callee(bean, methods, this.operations, this::isClosed, this::monitor);
+        startQueuedCalls();
+    }
+
+    /**
+     * Open the mailbox for a bean whose {@code run} method is about to be invoked. Calls
+     * start once the child is ready.
+     * @see CallStartLatch
+     */
+    public void openWhenReady(Object bean, ChildMethods methods) {
+        this.startLatch.arm(methods);
+        open(bean, methods);
+    }
+
+    /** Signal that the child is ready for calls. */
+    public void signalReady() {
+        this.startLatch.signalReady();
+    }
+
+    /** Start as many queued calls as may run now. */
+    private void startQueuedCalls() {
+        Callee opened = this.callee;
+        while (opened != null && !this.closed && (opened.isConcurrent() || this.running.isEmpty())) {
+            IncomingCall call = this.waiting.poll();
+            if (call == null) {
+                return;
+            }
+            start(call, opened, 0);
+        }
+    }
+
+    /**
+     * Start a call on a new thread, so that it cannot see another call's thread-local
+     * values.
+     * @param reserved the number of bytes to release when the call ends
+     */
+    private void start(IncomingCall call, Callee opened, long reserved) {
+        ChildThread identity = this.main.forCall(call, this);
+        Thread thread = this.threads.newThread(() -> {
+            try {
+                identity.enter();
+                work(call, opened);
+            }
+            finally {
+                ended(Thread.currentThread(), reserved);
+            }
+        });
+        try {
+            thread.start();
+        }
+        catch (RuntimeException | Error ex) {
+            this.waiting.count(-reserved);
+            throw ex;
+        }
+        this.running.put(thread, identity);
+    }
+
+    private void work(IncomingCall call, Callee opened) {
+        VirtualThreadSchedulerTuner.recordProgress();
+        try {
+            this.startLatch.await();
+        }
+        catch (InterruptedException ex) {
+            log.debug("The child was stopped before the call started.", ex);
+        }
+        if (isClosed() || !this.active.getAsBoolean()) {
+            // Return the queued calls to their callers too, so that they do not overtake
+            // this one.
+            this.returnedCalls.accept(drain(call));
+        }
+        else if (!call.isExpired()) {
+            execute(call, opened);
+        }
+    }
+
+    private void execute(IncomingCall call, Callee opened) {
+        String operation = call.method().equals(ChildMethods.RECEIVE) ? "receive" : call.method();
+        try (ExecutionMonitor.Watch _ = this.main.monitor().watch(call.key(), operation, this.restart)) {
+            ChildObserver.EndCallback ending = this.callObserver.apply(call);
+            Throwable thrown = opened.execute(call);
+            if (ending != null) {
+                ending.end(thrown);
+            }
+        }
+        catch (RuntimeException | Error ex) {
+            log.error("Failed to complete a call to child {}; continuing with the next call.", call.key(), ex);
+        }
+    }
+
+    private synchronized void ended(Thread thread, long reserved) {
+        this.running.remove(thread);
+        if (reserved > 0) {
+            this.waiting.count(-reserved);
+        }
+        notifyAll();
+        startQueuedCalls();
+    }
+
+    private synchronized List<IncomingCall> drain(@Nullable IncomingCall first) {
+        this.closed = true;
+        this.startLatch.close();
+        List<IncomingCall> all = new ArrayList<>();
+        if (first != null) {
+            all.add(first);
+        }
+        all.addAll(this.waiting.remove((_) -> true));
+        return all;
+    }
+
+    /** Return whether a call is waiting, executing, or has a pending reply. */
+    public synchronized boolean isBusy() {
+        return !this.running.isEmpty() || hasOpenCalls();
+    }
+
+    private boolean hasOpenCalls() {
+        return !this.waiting.isEmpty() || this.callee == null || this.callee.hasPromises();
+    }
+
+    /**
+     * Close the mailbox if the given condition holds and the calling task is the only
+     * work that is running, queued or awaiting a reply.
+     * @return whether the mailbox was closed
+     */
+    public synchronized boolean closeIfAlone(BooleanSupplier condition) {
+        boolean alone = this.running.size() == 1 && !hasOpenCalls() && condition.getAsBoolean();
+        this.closed |= alone;
+        return alone;
+    }
+
+    /**
+     * Wait briefly until a call is queued, then close the mailbox and remove the queued
+     * calls.
+     */
+    public synchronized List<IncomingCall> closeAfterFirstCall(Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        try {
+            while (this.waiting.isEmpty() && !this.closed && end - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            }
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+        return drain(null);
+    }
+
+    public synchronized boolean isClosed() {
+        return this.closed;
+    }
+
+    /** Reject further calls, and return those that have not started to their callers. */
+    public void close() {
+        List<IncomingCall> unbegun = drain(null);
+        if (!unbegun.isEmpty()) {
+            this.returnedCalls.accept(unbegun);
+        }
+    }
+
+    /**
+     * Close the mailbox and wait indefinitely for running calls to end. The calls are
+     * interrupted when the grace period expires or the current thread is interrupted.
+     */
+    public void end(Duration grace) {
+        close();
+        boolean interrupted = !awaitQuiet(grace);
+        if (interrupted) {
+            interruptAll();
+            awaitQuiet();
+        }
+        Callee opened = opened();
+        if (opened != null) {
+            opened.failPendingReplies();
+        }
+    }
+
+    private synchronized @Nullable Callee opened() {
+        return this.callee;
+    }
+
+    private synchronized boolean awaitQuiet(Duration grace) {
+        long end = System.nanoTime() + grace.toNanos();
+        try {
+            while (!this.running.isEmpty()) {
+                long left = end - System.nanoTime();
+                if (left <= 0) {
+                    return false;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, Math.min(left, POLL_INTERVAL));
+                this.running.keySet().removeIf(JvmExit::isCalledBy);
+            }
+            return true;
+        }
+        catch (InterruptedException ex) {
+            return this.running.isEmpty();
+        }
+    }
+
+    /** Apply an action to each thread that is executing a call. */
+    public synchronized void forEachThread(Consumer<Thread> action) {
+        this.running.keySet().forEach(action);
+    }
+
+    private synchronized void interruptAll() {
+        this.running.keySet().forEach(Thread::interrupt);
+    }
+
+    /**
+     * Wait until all running calls have ended. There is no timeout, because the child's
+     * claim must not be released while a call runs.
+     */
+    private synchronized void awaitQuiet() {
+        while (!this.running.isEmpty()) {
+            try {
+                TimeUnit.NANOSECONDS.timedWait(this, POLL_INTERVAL);
+                this.running.keySet().removeIf(JvmExit::isCalledBy);
+            }
+            catch (InterruptedException ex) {
+                interruptAll();
+            }
+        }
+    }
+
+}

@@ -1,0 +1,184 @@
+package io.processhub.internal.mailbox;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubException;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Represents a thread that runs a child's code, and tracks the outgoing call that the
+ * thread is waiting for. It is either the main thread, which runs the lifecycle callbacks
+ * and the {@code run} method, or the thread of one incoming call.
+ */
+public final class ChildThread implements ExecutionMonitor.Waiter {
+
+    private static final ThreadLocal<@Nullable ChildThread> CURRENT = new ThreadLocal<>();
+
+    /**
+     * The number of deadlock checks between two probes. At the start of a wait, probes
+     * are sent more often.
+     */
+    private static final int PROBE_INTERVAL = 5;
+
+    private final ExecutionMonitor monitor;
+
+    private final ChildKey key;
+
+    private final @Nullable IncomingCall call;
+
+    private volatile @Nullable ChildMailbox mailbox;
+
+    private volatile @Nullable CallDependency awaited;
+
+    private volatile int checks;
+
+    /** Create the object that represents a child's main thread. */
+    public ChildThread(ExecutionMonitor monitor, ChildKey key) {
+        this(monitor, key, null);
+    }
+
+    private ChildThread(ExecutionMonitor monitor, ChildKey key, @Nullable IncomingCall call) {
+        this.monitor = monitor;
+        this.key = key;
+        this.call = call;
+    }
+
+    ChildThread forCall(IncomingCall call, ChildMailbox mailbox) {
+        ChildThread thread = new ChildThread(this.monitor, this.key, call);
+        thread.mailbox = mailbox;
+        return thread;
+    }
+
+    /**
+     * Return the instance for the current thread, or {@code null} if the thread does not
+     * run a child's code.
+     */
+    static @Nullable ChildThread current() {
+        return CURRENT.get();
+    }
+
+    /** Return whether the current thread runs a child's code. */
+    public static boolean isCurrent() {
+        return current() != null;
+    }
+
+    /**
+     * Make this object the result of {@link #current()} on the calling thread. A helper
+     * thread may also call this method, if the child's thread waits for that helper.
+     */
+    public void enter() {
+        CURRENT.set(this);
+    }
+
+    /**
+     * Wrap a task for a helper thread, so that it counts as the work of the current
+     * thread.
+     */
+    public static Runnable delegate(Runnable task) {
+        ChildThread waiting = current();
+        return () -> {
+            CURRENT.set(waiting);
+            task.run();
+        };
+    }
+
+    /**
+     * Return whether the calling thread is executing a call to the child that this object
+     * belongs to.
+     */
+    public boolean isInCall() {
+        ChildThread current = current();
+        return current != null && current.call != null && current.monitor == this.monitor
+                && current.key.equals(this.key);
+    }
+
+    ExecutionMonitor monitor() {
+        return this.monitor;
+    }
+
+    boolean executes(String callId) {
+        return this.call != null && this.call.hasId(callId);
+    }
+
+    void serve(ChildMailbox mailbox) {
+        this.mailbox = mailbox;
+    }
+
+    @Nullable CallDependency awaited() {
+        return this.awaited;
+    }
+
+    void beginWaiting(CallDependency dependency) {
+        this.checks = 0;
+        this.awaited = dependency;
+        this.monitor.waiting().add(this);
+        if (dependency.target().equals(this.key)) {
+            probe();
+        }
+    }
+
+    void endWaiting() {
+        this.awaited = null;
+        this.monitor.waiting().remove(this);
+    }
+
+    /**
+     * Send a deadlock probe if one is due. The first check of a wait sends no probe,
+     * because most calls return before the second check.
+     */
+    @SuppressWarnings("NonAtomicVolatileUpdate")
+    @Override
+    public void checkForDeadlock() {
+        int check = ++this.checks;
+        if (check > 1 && (check < PROBE_INTERVAL || check % PROBE_INTERVAL == 0)) {
+            probe();
+        }
+    }
+
+    private void probe() {
+        CallDependency dependency = this.awaited;
+        ChildMailbox own = this.mailbox;
+        if (dependency != null && own != null && (this.call != null || own.waitsForMainThread())) {
+            dependency.probe(DeadlockProbe.NONE);
+        }
+    }
+
+    /**
+     * Guard the result of an operation that completes only after some children have
+     * ended. If the current thread belongs to one of those children, waiting for the
+     * result fails immediately instead of deadlocking. The operation itself continues.
+     * @param hub the monitor of the hub that executes the operation
+     * @param ending selects the children that have to end
+     * @param operation the name of the operation, for the error message
+     */
+    public static <T extends @Nullable Object> CompletableFuture<T> guard(CompletableFuture<T> result,
+            ExecutionMonitor hub, Predicate<ChildKey> ending, String operation) {
+        ChildThread caller = current();
+        if (caller == null || caller.monitor != hub || !ending.test(caller.key)) {
+            return result;
+        }
+        CompletableFuture<T> guarded = new ObservedFuture<>((thread, interruptible) -> {
+            // Allow the main thread to wait interruptibly. Stopping the child interrupts
+            // that thread, so it cannot deadlock.
+            if (thread == caller && !(interruptible && thread.call == null)) {
+                throw new CompletionException(new ProcessHubException("Deadlock: child '" + caller.key + "' waits for "
+                        + operation + ", which waits for '" + caller.key
+                        + "' to end. The operation continues; do not wait for its result in the child."));
+            }
+        });
+        result.whenComplete((value, failure) -> {
+            if (failure == null) {
+                guarded.complete(value);
+            }
+            else {
+                guarded.completeExceptionally(failure);
+            }
+        });
+        return guarded;
+    }
+
+}

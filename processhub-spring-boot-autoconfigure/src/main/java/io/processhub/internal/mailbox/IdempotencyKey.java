@@ -1,0 +1,73 @@
+package io.processhub.internal.mailbox;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The idempotency key of a call, in the form in which it is sent with the call.
+ *
+ * @param hash the first 128 bits of a SHA-256 hash over the method name and the
+ * application's key
+ * @param sentAt when the first attempt was sent, by the caller's clock
+ * @param retry whether an earlier attempt may have reached the child
+ * @param request the hash of the application's key and the calling user, or {@code null}
+ * if an earlier version sent the call
+ */
+public record IdempotencyKey(UUID hash, long sentAt, boolean retry, @Nullable UUID request) {
+
+    private static final String ENTRY = "idempotency-key";
+
+    public static IdempotencyKey of(String method, String key, String user) {
+        return new IdempotencyKey(digest(method + '\n' + key), System.currentTimeMillis(), false,
+                digest(user.length() + " " + user + key));
+    }
+
+    private static UUID digest(String text) {
+        try {
+            ByteBuffer digest = ByteBuffer
+                .wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+            return new UUID(digest.getLong(), digest.getLong());
+        }
+        catch (NoSuchAlgorithmException ex) {
+            throw new IllegalStateException(ex);
+        }
+    }
+
+    static @Nullable IdempotencyKey read(Map<String, String> context) {
+        String entry = context.get(ENTRY);
+        if (entry == null) {
+            return null;
+        }
+        String[] parts = entry.split(" ");
+        return new IdempotencyKey(UUID.fromString(parts[0]), Long.parseLong(parts[1]), Boolean.parseBoolean(parts[2]),
+                (parts.length > 3) ? UUID.fromString(parts[3]) : null);
+    }
+
+    /**
+     * Return the identity of this user's request to the method with the given stable
+     * name.
+     */
+    @Nullable UUID identity(String method) {
+        return (this.request != null) ? digest(this.request + method) : null;
+    }
+
+    public IdempotencyKey retried() {
+        return new IdempotencyKey(this.hash, this.sentAt, true, this.request);
+    }
+
+    /** Return a copy of a call's context that includes this key. */
+    public Map<String, String> addTo(Map<String, String> context) {
+        Map<String, String> copy = new HashMap<>(context);
+        copy.put(ENTRY,
+                this.hash + " " + this.sentAt + " " + this.retry + ((this.request != null) ? " " + this.request : ""));
+        return copy;
+    }
+
+}

@@ -1,0 +1,217 @@
+package io.processhub.internal.monitor;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.monitor.ExecutionSettings.OnBlocked;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Monitors the application code that one hub runs for its children. It reports calls and
+ * callbacks that do not return, drops expired calls that are queued behind them, and
+ * triggers deadlock checks for waiting threads.
+ * <p>
+ * The monitor runs ten times a second on a platform thread, and visits only busy
+ * children. This class is thread-safe.
+ */
+public final class ExecutionMonitor implements Runnable {
+
+    private static final Logger log = EscapingLogger.of(ExecutionMonitor.class);
+
+    /**
+     * The maximum number of stack traces to log at once, because a database outage can
+     * block thousands of children.
+     */
+    private static final int MAX_STACKS_PER_REPORT = 5;
+
+    private static final int RUNS_PER_REPORT = 5;
+
+    private final ExecutionSettings settings;
+
+    private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+
+    /** Mailboxes that have queued calls or pending replies. */
+    private final Set<Backlog> backlogs = ConcurrentHashMap.newKeySet();
+
+    private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
+
+    private final AtomicLong queuedBytes = new AtomicLong();
+
+    private volatile List<Watch> blocked = List.of();
+
+    private int runs;
+
+    public ExecutionMonitor(ExecutionSettings settings) {
+        this.settings = settings;
+    }
+
+    public ExecutionSettings settings() {
+        return this.settings;
+    }
+
+    /** Return the counter of the bytes that are queued in all mailboxes. */
+    public AtomicLong queuedBytes() {
+        return this.queuedBytes;
+    }
+
+    public Set<Backlog> backlogs() {
+        return this.backlogs;
+    }
+
+    public Set<Waiter> waiting() {
+        return this.waiting;
+    }
+
+    /**
+     * Monitor a lifecycle step on the current thread until the returned handle is closed.
+     */
+    public Watch watch(ChildKey key, String operation) {
+        return watch(key, operation, null);
+    }
+
+    /**
+     * Monitor an operation on the current thread until the returned handle is closed.
+     * @param restart restarts the child, or {@code null} to only report the operation
+     */
+    public Watch watch(ChildKey key, String operation, @Nullable Runnable restart) {
+        Watch watch = new Watch(key, operation, restart);
+        this.watches.add(watch);
+        return watch;
+    }
+
+    /** Return how many calls and callbacks are blocked. */
+    public int blockedCount() {
+        return this.blocked.size();
+    }
+
+    /**
+     * Describe the blocked operations of the matching children, longest-running first.
+     */
+    public List<BlockedCode> blocked(Predicate<ChildKey> children, int limit) {
+        return this.blocked.stream()
+            .filter((watch) -> children.test(watch.key) && this.watches.contains(watch))
+            .limit(limit)
+            .map(Watch::describe)
+            .toList();
+    }
+
+    @Override
+    public void run() {
+        this.waiting.forEach(Waiter::checkForDeadlock);
+        if (++this.runs % RUNS_PER_REPORT == 0) {
+            this.backlogs.forEach(Backlog::dropExpired);
+            reportBlocked();
+        }
+    }
+
+    private void reportBlocked() {
+        long now = System.nanoTime();
+        // Report an operation only if two checks have seen it, so that a JVM pause is not
+        // mistaken for blocking.
+        List<Watch> overdue = this.watches.stream()
+            .filter((watch) -> ++watch.seen > 1 && now - watch.since >= this.settings.blockedAfter().toNanos())
+            .sorted(Comparator.comparingLong((watch) -> watch.since - now))
+            .toList();
+        this.blocked = overdue;
+        Set<ChildKey> children = new HashSet<>();
+        for (Watch watch : overdue) {
+            if (!watch.reported) {
+                watch.reported = true;
+                if (children.add(watch.key) && children.size() <= MAX_STACKS_PER_REPORT) {
+                    warn(watch);
+                }
+                watch.intervene();
+            }
+        }
+        if (children.size() > MAX_STACKS_PER_REPORT) {
+            log.warn("{} more children are blocked; the processhub endpoint shows their stacks.",
+                    children.size() - MAX_STACKS_PER_REPORT);
+        }
+    }
+
+    private void warn(Watch watch) {
+        BlockedCode code = watch.describe();
+        String next = (watch.restart == null) ? "The hub keeps waiting for it." : switch (this.settings.onBlocked()) {
+            case REPORT ->
+                "The hub keeps waiting; processhub.calls.on-blocked can interrupt the call or restart the " + "child.";
+            case INTERRUPT -> "Interrupting the call (processhub.calls.on-blocked).";
+            case RESTART -> "Interrupting the call and restarting the child (processhub.calls.on-blocked).";
+        };
+        log.warn("Child {} has been blocked for {} s in {}. {}\n" + code.stack(), watch.key, code.seconds(),
+                code.operation(), next);
+    }
+
+    /** Holds calls whose callers may time out. */
+    public interface Backlog {
+
+        void dropExpired();
+
+    }
+
+    /** A thread that waits for another child. */
+    public interface Waiter {
+
+        void checkForDeadlock();
+
+    }
+
+    /** An operation in progress. */
+    public final class Watch implements AutoCloseable {
+
+        private final ChildKey key;
+
+        private final String operation;
+
+        private final @Nullable Runnable restart;
+
+        private final Thread thread = Thread.currentThread();
+
+        private final long since = System.nanoTime();
+
+        private int seen;
+
+        private boolean reported;
+
+        private Watch(ChildKey key, String operation, @Nullable Runnable restart) {
+            this.key = key;
+            this.operation = operation;
+            this.restart = restart;
+        }
+
+        private BlockedCode describe() {
+            return new BlockedCode(this.key.value(), this.operation,
+                    Duration.ofNanos(System.nanoTime() - this.since).toSeconds(), Threads.stack(this.thread));
+        }
+
+        /**
+         * Apply the configured {@link OnBlocked} action. An interrupt that arrives after
+         * the call has ended is harmless, because the call's thread is never reused.
+         */
+        private void intervene() {
+            OnBlocked action = ExecutionMonitor.this.settings.onBlocked();
+            if (this.restart != null && action != OnBlocked.REPORT && ExecutionMonitor.this.watches.contains(this)) {
+                if (action == OnBlocked.RESTART) {
+                    this.restart.run();
+                }
+                this.thread.interrupt();
+            }
+        }
+
+        @Override
+        public void close() {
+            ExecutionMonitor.this.watches.remove(this);
+        }
+
+    }
+
+}

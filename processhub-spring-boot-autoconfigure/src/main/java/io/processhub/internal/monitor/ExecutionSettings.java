@@ -1,0 +1,50 @@
+package io.processhub.internal.monitor;
+
+import java.time.Duration;
+
+/**
+ * Settings that control how a hub runs the code of its children.
+ *
+ * @param maxQueuedBytes the maximum total size of the calls queued on this member
+ * @param maxQueuedBytesPerChild the maximum total size of the calls queued for one child
+ * @param blockedAfter how long a call or callback may run before it is reported
+ * @param onBlocked the action to take when a call is reported
+ * @param propagateAuthentication whether calls carry the caller's name and authorities
+ * @param addCarriers whether carriers may be added to the JVM's virtual thread scheduler
+ */
+public record ExecutionSettings(long maxQueuedBytes, long maxQueuedBytesPerChild, Duration blockedAfter,
+        OnBlocked onBlocked, boolean propagateAuthentication, boolean addCarriers) {
+
+    /** The default for {@link #maxQueuedBytes}: an eighth of the maximum heap. */
+    public static final long HEAP_SHARE = Runtime.getRuntime().maxMemory() / 8;
+
+    public static final ExecutionSettings DEFAULT = new ExecutionSettings(HEAP_SHARE, HEAP_SHARE / 4,
+            Duration.ofSeconds(10), OnBlocked.REPORT, false, true);
+
+    /** What happens to a call that runs for too long. */
+    public enum OnBlocked {
+
+        /** Report the call and let it continue. */
+        REPORT,
+
+        /** Report the call and interrupt its thread. */
+        INTERRUPT,
+
+        /** Report the call, interrupt its thread and restart the child. */
+        RESTART
+
+    }
+
+    public ExecutionSettings {
+        requirePositive("max-queued-size", maxQueuedBytes, maxQueuedBytes + "B");
+        requirePositive("max-queued-size-per-child", maxQueuedBytesPerChild, maxQueuedBytesPerChild + "B");
+        requirePositive("blocked-after", blockedAfter.toMillis(), blockedAfter);
+    }
+
+    private static void requirePositive(String name, long value, Object shown) {
+        if (value <= 0) {
+            throw new IllegalArgumentException(name + ": " + shown + " (expected: more than 0)");
+        }
+    }
+
+}

@@ -1,0 +1,119 @@
+package io.processhub.internal.persistence;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
+import io.processhub.internal.state.CheckpointWriter;
+import io.processhub.internal.state.StateJournal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the changes that a child has recorded in its {@link StateJournal}, and waits for
+ * the store to confirm them.
+ * <p>
+ * This class is thread-safe. It guards the journal with the lock of the
+ * {@link CheckpointWriter}, so that writes reach the store in the order of the changes.
+ */
+public final class ConfirmedWrites {
+
+    private final ChildKey key;
+
+    private final StateJournal journal;
+
+    private final CheckpointWriter lane;
+
+    private final StateOwner execution;
+
+    private final Duration timeout;
+
+    private final Consumer<String> restart;
+
+    /**
+     * Create an instance.
+     * @param restart called with the reason when a write was not confirmed; restarts the
+     * child
+     */
+    ConfirmedWrites(ChildKey key, StateJournal journal, CheckpointWriter lane, StateOwner execution, Duration timeout,
+            Consumer<String> restart) {
+        this.key = key;
+        this.journal = journal;
+        this.lane = lane;
+        this.execution = execution;
+        this.timeout = timeout;
+        this.restart = restart;
+    }
+
+    CheckpointWriter lane() {
+        return this.lane;
+    }
+
+    public <T extends @Nullable Object> T read(Function<StateJournal, T> reader) {
+        synchronized (this.lane) {
+            return reader.apply(this.journal);
+        }
+    }
+
+    public void change(Consumer<StateJournal> change) {
+        synchronized (this.lane) {
+            change.accept(this.journal);
+        }
+    }
+
+    /**
+     * Apply a change to the journal. If the function returns bytes, write them in the
+     * background without requiring a confirmation.
+     */
+    public void write(Function<StateJournal, byte @Nullable []> change) {
+        synchronized (this.lane) {
+            byte[] bytes = change.apply(this.journal);
+            if (bytes != null) {
+                this.lane.put(bytes);
+            }
+        }
+    }
+
+    /** Return whether {@link #confirm()} would wait. */
+    public boolean isPending() {
+        synchronized (this.lane) {
+            return this.journal.hasStaged() || this.lane.hasUnconfirmed();
+        }
+    }
+
+    /** Start writing the changes that need a confirmation, without waiting for it. */
+    public void flush() {
+        synchronized (this.lane) {
+            byte[] bytes = this.journal.takeStaged();
+            if (bytes != null) {
+                this.lane.putForConfirmation(bytes);
+            }
+        }
+    }
+
+    /**
+     * Wait until the store has confirmed every change that has been saved so far.
+     * @throws ChildStateException if a change is not confirmed, in which case the child
+     * is restarted
+     */
+    public void confirm() {
+        if (!isPending()) {
+            return;
+        }
+        flush();
+        String problem = this.lane.awaitConfirmation(this.timeout);
+        // Treat the write as unconfirmed if the lease has expired, because another member
+        // may already have started the child without this write.
+        if (problem == null && !this.execution.holdsClaim()) {
+            problem = this.execution.hasLostLease() ? "the member lost its lease"
+                    : "the child was replaced by a new instance during the write";
+        }
+        if (problem != null) {
+            this.restart.accept(problem);
+            throw new ChildStateException(this.key,
+                    "the write was not confirmed, so it may or may not be stored: " + problem, null);
+        }
+    }
+
+}

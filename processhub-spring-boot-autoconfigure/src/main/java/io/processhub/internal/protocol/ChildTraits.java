@@ -1,0 +1,35 @@
+package io.processhub.internal.protocol;
+
+import io.processhub.ChildKey;
+
+/**
+ * How the registry, the voters and the stores treat a child. The traits follow from the
+ * key, so that every node knows them even if it does not have the child's class.
+ *
+ * @param startsOnDemand whether any call starts the child
+ * @param hasTransientRecord whether the registry record exists only while the child runs
+ * @param stateOutlivesRecord whether the state is retained when the record is removed
+ * @param neverOverlaps whether a move ends the old instance first under every strategy
+ */
+public record ChildTraits(boolean startsOnDemand, boolean hasTransientRecord, boolean stateOutlivesRecord,
+        boolean neverOverlaps) {
+
+    private static final ChildTraits ORDINARY = new ChildTraits(false, false, false, false);
+
+    private static final ChildTraits SCHEDULE = new ChildTraits(false, false, false, true);
+
+    private static final ChildTraits ENTITY = new ChildTraits(true, true, true, true);
+
+    public static ChildTraits of(ChildKey key) {
+        return EntityKeys.isEntity(key) ? ENTITY : ScheduleKeys.isSchedule(key.value()) ? SCHEDULE : ORDINARY;
+    }
+
+    /**
+     * Return the start ID under which the state is stored, given that of the registry
+     * record.
+     */
+    public long stateStartId(long startId) {
+        return this.stateOutlivesRecord ? EntityKeys.START_ID : startId;
+    }
+
+}

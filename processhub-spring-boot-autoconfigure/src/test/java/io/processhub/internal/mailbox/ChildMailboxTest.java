@@ -1,0 +1,238 @@
+package io.processhub.internal.mailbox;
+
+import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.processhub.ChildCallException.Reason;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.MemberId;
+import io.processhub.MessageReceiver;
+import io.processhub.Role;
+import io.processhub.internal.call.IncomingCalls;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.type.ChildMethods;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.core.ResolvableType;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests how the receiving member handles calls, whether or not it runs the child. */
+class ChildMailboxTest {
+
+    private static final ChildKey KEY = ChildKey.of("k");
+
+    private static final MemberId SELF = new MemberId("self");
+
+    private static final MemberId CALLER = new MemberId("caller");
+
+    private final RecordingReplies replies = new RecordingReplies();
+
+    private final RegistryView view = new RegistryView();
+
+    private final Queue<Object> received = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean active = new AtomicBoolean(true);
+
+    private @Nullable ChildMailbox here;
+
+    private final IncomingCalls incomingCalls = new IncomingCalls(SELF, this.view, (key, standingBy) -> {
+        this.duringLookup.run();
+        return this.here;
+    }, ValueJson.PLAIN);
+
+    /** Runs while a call looks up its child's mailbox. */
+    private Runnable duringLookup = () -> {
+    };
+
+    private final MessageReceiver<Object> bean = new Receiver();
+
+    private final CountDownLatch release = new CountDownLatch(1);
+
+    /** Records all messages, and blocks on the message {@code block}. */
+    private final class Receiver implements MessageReceiver<Object> {
+
+        @Override
+        public @Nullable Object receive(Object message) throws Exception {
+            ChildMailboxTest.this.received.add(message);
+            if (message.equals("block")) {
+                ChildMailboxTest.this.release.await();
+            }
+            return null;
+        }
+
+    }
+
+    /** Records the replies sent to the caller. */
+    private static final class RecordingReplies implements CallReplies {
+
+        private final Queue<String> all = new ConcurrentLinkedQueue<>();
+
+        @Override
+        public void accepted(ChildKey key, long batch, boolean inTurn) {
+            this.all.add("taken " + batch);
+        }
+
+        @Override
+        public void returned(ChildKey key, long batch, List<Long> numbers, @Nullable Claim holder, String reason) {
+            this.all.add("returned " + batch + " " + numbers + ((holder != null) ? " " + holder.member() : ""));
+        }
+
+        @Override
+        public void completed(ChildKey key, long number, CallResult outcome) {
+            this.all.add("answered " + number
+                    + ((outcome instanceof CallResult.Failed failed) ? " " + failed.failure().reason() : ""));
+        }
+
+    }
+
+    private ChildMailbox open() {
+        ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
+                Thread.ofVirtual().factory(), this.active::get, () -> {
+                }, (theirs) -> {
+                }, this.incomingCalls::returnCalls, (call) -> null);
+        this.here = mailbox;
+        return mailbox;
+    }
+
+    private void call(long batch, long round, Object... messages) {
+        List<IncomingCall> calls = new ArrayList<>();
+        for (int i = 0; i < messages.length; i++) {
+            calls.add(new IncomingCall(
+                    CALLER, KEY, batch * 10 + i, round, ChildMethods.RECEIVE, IncomingArguments
+                        .of(new Object[] { messages[i] }, new Type[] { Object.class }, ValueJson.PLAIN, true),
+                    System.nanoTime() + 60_000_000_000L, this.replies, Map.of()));
+        }
+        this.incomingCalls.receive(CALLER, KEY, batch, round, calls, this.replies);
+    }
+
+    private void awaitReplies(String... expected) {
+        await().untilAsserted(() -> assertThat(this.replies.all).containsExactlyInAnyOrder(expected));
+    }
+
+    @Test
+    void callsWaitUntilTheBeanIsBuiltAndRunInTheirOrder() {
+        ChildMailbox mailbox = open();
+        call(1, 1, "a", "b");
+        call(2, 1, "c");
+        assertThat(this.received).isEmpty();
+        mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
+        awaitReplies("taken 1", "taken 2", "answered 10", "answered 11", "answered 20");
+        assertThat(this.received).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void noCallIsExecutedAfterLeaseExpired() {
+        ChildMailbox mailbox = open();
+        mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
+        this.active.set(false);
+        call(1, 1, "a", "b");
+        awaitReplies("taken 1", "returned 0 [10, 11]");
+        call(2, 2, "c");
+        awaitReplies("taken 1", "returned 0 [10, 11]", "returned 2 [20]");
+        assertThat(this.received).isEmpty();
+    }
+
+    @Test
+    void closeReturnsQueuedCallsAndEndWaitsForRunningCall() throws Exception {
+        ChildMailbox mailbox = open();
+        mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
+        call(1, 1, "block", "b");
+        await().until(() -> this.received.contains("block"));
+        mailbox.close();
+        awaitReplies("taken 1", "returned 0 [11]");
+        Thread end = Thread.startVirtualThread(() -> mailbox.end(Duration.ofMinutes(1)));
+        assertThat(end.join(Duration.ofMillis(50))).isFalse();
+        this.release.countDown();
+        assertThat(end.join(Duration.ofSeconds(30))).isTrue();
+        awaitReplies("taken 1", "returned 0 [11]", "answered 10");
+        assertThat(this.received).containsExactly("block");
+    }
+
+    @Test
+    void callStillRunningAfterGracePeriodIsInterruptedAndFails() throws Exception {
+        ChildMailbox mailbox = open();
+        mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
+        call(1, 1, "block");
+        await().until(() -> this.received.contains("block"));
+        mailbox.end(Duration.ofMillis(1));
+        awaitReplies("taken 1", "answered 10 " + Reason.CHILD_STOPPED);
+    }
+
+    @Test
+    void callsInFlightDoNotOvertakeReturnedCalls() {
+        ChildMailbox first = open();
+        call(1, 1, "a");
+        first.close();
+        awaitReplies("taken 1", "returned 0 [10]");
+        ChildMailbox second = open();
+        second.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
+        call(2, 1, "b");
+        awaitReplies("taken 1", "returned 0 [10]", "returned 2 [20]");
+        call(3, 2, "a", "b");
+        awaitReplies("taken 1", "returned 0 [10]", "returned 2 [20]", "taken 3", "answered 30", "answered 31");
+        assertThat(this.received).containsExactly("a", "b");
+    }
+
+    @Test
+    void callDoesNotOvertakeCallsReturnedDuringMailboxLookup() {
+        ChildMailbox first = open();
+        call(1, 1, "a");
+        this.duringLookup = () -> {
+            first.close();
+            open().open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
+        };
+        call(2, 1, "b");
+        awaitReplies("taken 1", "returned 0 [10]", "returned 2 [20]");
+        assertThat(this.received).isEmpty();
+    }
+
+    @Test
+    void callsFailWhenQueueIsFull() {
+        open();
+        call(1, 1, Collections.nCopies(CallQueue.MAX_CALLS, "a").toArray());
+        call(20_000, 1, "b", "c");
+        awaitReplies("taken 1", "taken 20000", "answered 200000 " + Reason.OVERLOADED,
+                "answered 200001 " + Reason.OVERLOADED);
+    }
+
+    @Test
+    void callToWrongMemberIsReturnedWithCurrentHolder() {
+        Claim claim = new Claim(new MemberId("other"), 7, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+        this.view.apply(new ChildRecord(ChildSpec.of("k", "worker", null), 7, 1, List.of(claim), 1, 0));
+        call(1, 1, "a");
+        awaitReplies("returned 1 [10] other");
+    }
+
+    @Test
+    void expiredCallIsNotExecuted() {
+        ChildMailbox mailbox = open();
+        this.incomingCalls.receive(CALLER, KEY, 1, 1,
+                List.of(new IncomingCall(
+                        CALLER, KEY, 1, 1, ChildMethods.RECEIVE, IncomingArguments.of(new Object[] { "late" },
+                                new Type[] { Object.class }, ValueJson.PLAIN, true),
+                        System.nanoTime() - 1, this.replies, Map.of())),
+                this.replies);
+        mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
+        call(2, 1, "b");
+        awaitReplies("taken 1", "taken 2", "answered 20");
+        assertThat(this.received).containsExactly("b");
+    }
+
+}
