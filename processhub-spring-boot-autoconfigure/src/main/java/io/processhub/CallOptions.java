@@ -68,12 +68,14 @@ public final class CallOptions {
      * Set the key that identifies one logical request. The hub retries such a call
      * through crashes and moves until it times out. If the same method of the same child
      * is called again with this key, the caller receives the first reply and the method
-     * is not executed again, even if the arguments differ.
+     * is not executed again. Other arguments cause an
+     * {@link IdempotencyConflictException} if the child has a {@link State}, and are
+     * ignored if it implements {@link Handover}.
      * <p>
-     * The reply is stored together with the state that the call
-     * {@linkplain ChildContext#save saves}, so the child must implement {@link Handover}.
-     * A child retains its 1,000 most recent keys for up to 24 hours, and fewer if their
-     * replies exceed 256 KB in total.
+     * The reply is stored together with the state. Durable entities, and durable children
+     * with a {@link State}, retain a key for {@code processhub.durability.key-retention}.
+     * Any other child retains its 1,000 most recent keys for up to 24 hours, and fewer if
+     * their replies exceed 256 KB in total.
      * @param key the key, at most {@value #MAX_KEY_LENGTH} characters
      * @return the modified copy
      * @throws IllegalArgumentException if the key is blank or too long

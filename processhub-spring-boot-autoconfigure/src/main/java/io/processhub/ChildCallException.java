@@ -13,6 +13,10 @@ public class ChildCallException extends ProcessHubException {
 
     private final @Nullable String thrown;
 
+    private final boolean notExecuted;
+
+    private final boolean idempotent;
+
     /** The reason why a call failed. */
     public enum Reason {
 
@@ -67,8 +71,9 @@ public class ChildCallException extends ProcessHubException {
         TIMED_OUT,
 
         /**
-         * The child cannot accept the call, which was not executed: a queue is full, or
-         * the child is itself waiting for the caller (a deadlock).
+         * The child cannot accept the call, which was not executed: a queue is full, no
+         * database connection is available, or the child is itself waiting for the caller
+         * (a deadlock).
          */
         OVERLOADED
 
@@ -83,7 +88,24 @@ public class ChildCallException extends ProcessHubException {
      * if it threw none
      */
     public ChildCallException(ChildKey key, Reason reason, String message, @Nullable String thrown) {
+        this(key, reason, message, thrown, false, false);
+    }
+
+    /**
+     * Create an exception for a failed call about which more is known than its reason
+     * implies.
+     * @param key the ID of the child that was called
+     * @param reason the reason why the call failed
+     * @param message the detail message
+     * @param thrown the class name of the exception that the child threw, or {@code null}
+     * @param notExecuted whether the method was certainly not executed
+     * @param idempotent whether repeating the call cannot apply its changes twice
+     */
+    public ChildCallException(ChildKey key, Reason reason, String message, @Nullable String thrown, boolean notExecuted,
+            boolean idempotent) {
         super(message);
+        this.notExecuted = notExecuted;
+        this.idempotent = idempotent;
         this.key = key;
         this.reason = reason;
         this.thrown = thrown;
@@ -111,6 +133,26 @@ public class ChildCallException extends ProcessHubException {
      */
     public @Nullable String thrown() {
         return this.thrown;
+    }
+
+    /**
+     * Return whether the child's method was certainly not executed for this call.
+     * @return {@code false} if it was or may have been executed
+     */
+    public boolean wasNotExecuted() {
+        return switch (this.reason) {
+            case UNKNOWN_CHILD, PARKED, NOT_SUPPORTED, NO_QUORUM, OVERLOADED -> true;
+            case NOT_SERIALIZABLE, CHILD_THREW, CHILD_STOPPED, MEMBER_GONE, TIMED_OUT -> this.notExecuted;
+        };
+    }
+
+    /**
+     * Return whether the same call can be repeated without applying its changes twice.
+     * This does not imply that a retry succeeds.
+     * @return {@code true} if the call was not executed or has an idempotency key
+     */
+    public boolean isRetrySafe() {
+        return this.idempotent || wasNotExecuted();
     }
 
 }

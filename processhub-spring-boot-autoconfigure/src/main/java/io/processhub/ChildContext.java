@@ -184,6 +184,14 @@ public interface ChildContext<A extends @Nullable Object> {
     }
 
     /**
+     * Return the message that the current thread is executing.
+     * @return the message, or an empty optional in any other call
+     */
+    default Optional<ReceivedMessage> message() {
+        return Optional.empty();
+    }
+
+    /**
      * Sleep for the given duration, or until the child has to stop.
      * @param duration the time to sleep
      * @throws InterruptedException if the child has to stop; let it propagate, or return

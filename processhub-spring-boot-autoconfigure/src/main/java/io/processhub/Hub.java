@@ -284,6 +284,25 @@ public interface Hub {
             throw new UnsupportedOperationException("deleteEntity");
         }
 
+        /**
+         * Store a message.
+         * @param message the message
+         * @return the ID of the message
+         */
+        default String send(HubMessage message) {
+            throw new UnsupportedOperationException("send");
+        }
+
+        /**
+         * Cancel a named message.
+         * @param api the interface of an entity, or {@code null} if the ID is a child ID
+         * @param id the ID of the receiver
+         * @param name the name of the message
+         */
+        default void cancelMessage(@Nullable Class<?> api, String id, String name) {
+            throw new UnsupportedOperationException("cancelMessage");
+        }
+
     }
 
     /**

@@ -665,6 +665,56 @@ public interface ProcessHubOperations {
     }
 
     /**
+     * Send a message to an entity.
+     * @param <T> the type of the interface
+     * @param api an interface that the entity implements
+     * @param id the ID of the entity
+     * @param call invokes one method, for example {@code (wallet) -> wallet.deposit(100)}
+     * @return the ID of the message
+     * @see #send(HubMessage)
+     */
+    default <T> String send(Class<T> api, String id, HubMessage.Call<T> call) {
+        return send(HubMessage.toEntity(api, id, call));
+    }
+
+    /**
+     * Store a call that takes effect exactly once. Within a call to a child, the message
+     * is committed with that call. Elsewhere it joins the current Spring transaction, or
+     * is committed at once if there is none. A rollback sends nothing.
+     * @param message the message
+     * @return the ID of the message
+     * @throws IllegalArgumentException if the receiver's type is unknown or cannot
+     * receive the message, or if the arguments are too large or cannot be serialized
+     * @throws ProcessHubException if the hub has no store for messages, the receiver's
+     * backlog is full, or the message cannot be part of the current transaction
+     */
+    default String send(HubMessage message) {
+        throw new UnsupportedOperationException("send");
+    }
+
+    /**
+     * Cancel an entity's pending {@linkplain HubMessage#named named} message, if it has
+     * one. The cancellation is committed like a {@linkplain #send(HubMessage) message}.
+     * @param api an interface that the entity implements
+     * @param id the ID of the entity
+     * @param name the name of the message
+     */
+    default void cancelMessage(Class<?> api, String id, String name) {
+        throw new UnsupportedOperationException("cancelMessage");
+    }
+
+    /**
+     * Cancel a child's pending {@linkplain HubMessage#named named} message, if it has
+     * one.
+     * @param id the ID of the child
+     * @param name the name of the message
+     * @see #cancelMessage(Class, String, String)
+     */
+    default void cancelMessage(String id, String name) {
+        throw new UnsupportedOperationException("cancelMessage");
+    }
+
+    /**
      * Return the members of the hub that are visible to this member, including itself.
      * @return the members, oldest first
      */

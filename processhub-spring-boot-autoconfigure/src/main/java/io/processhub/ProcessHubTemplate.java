@@ -258,6 +258,21 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     @Override
+    public String send(HubMessage message) {
+        return this.hub.calls().send(message);
+    }
+
+    @Override
+    public void cancelMessage(Class<?> api, String id, String name) {
+        this.hub.calls().cancelMessage(api, id, name);
+    }
+
+    @Override
+    public void cancelMessage(String id, String name) {
+        this.hub.calls().cancelMessage(null, id, name);
+    }
+
+    @Override
     public List<Member> members() {
         return this.hub.members();
     }

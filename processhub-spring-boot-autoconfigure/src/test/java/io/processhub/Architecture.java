@@ -35,8 +35,11 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.state.CallTransaction;
+import io.processhub.internal.state.StateJournal;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
 
@@ -86,11 +89,12 @@ final class Architecture {
         table.put("persistence", List.of("", "protocol", "runtime", "json", "type", "state"));
         table.put("mailbox", with(table.get("persistence"), "monitor", "persistence"));
         table.put("entity", with(table.get("mailbox"), "registry", "mailbox"));
+        table.put("message", with(table.get("entity"), "entity"));
         table.put("child", with(table.get("mailbox"), "restart", "mailbox", "entity"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "type", "event"));
         table.put("hub", with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "json", "type", "state",
-                "event", "monitor", "persistence", "mailbox", "entity", "child", "call", "source"));
+                "event", "monitor", "persistence", "mailbox", "entity", "message", "child", "call", "source"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime"));
         table.put("hazelcast.tls", List.of("", "runtime"));
         table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.tls"));
@@ -102,9 +106,10 @@ final class Architecture {
         table.put("durability", List.of("", "protocol", "runtime"));
         table.put("cloud", List.of("", "runtime", "hub"));
         table.put("schedule", List.of("", "protocol", "runtime", "type", "hub"));
-        table.put("metrics",
-                List.of("", "restart", "runtime", "type", "state", "monitor", "mailbox", "entity", "hub", "schedule"));
-        table.put("actuate", List.of("", "restart", "runtime", "monitor", "entity", "hub", "schedule", "metrics"));
+        table.put("metrics", List.of("", "restart", "runtime", "type", "state", "monitor", "mailbox", "entity",
+                "message", "hub", "schedule"));
+        table.put("actuate",
+                List.of("", "restart", "runtime", "monitor", "entity", "message", "hub", "schedule", "metrics"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));
         table.put("test", List.copyOf(table.keySet()));
@@ -138,6 +143,7 @@ final class Architecture {
     /** Classes that must not use frameworks, threads, clocks or randomness. */
     private static DescribedPredicate<JavaClass> pure() {
         return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
+            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class))
             .and(not(belongToAnyOf(HubProcess.class)))
             .as("pure classes");
     }
@@ -289,8 +295,8 @@ final class Architecture {
      */
     static ArchRule applicationCodeRunsOnIsolatedThreads() {
         return noClasses()
-            .that(in(List.of("child", "mailbox", "persistence", "entity", "call", "event", "source", "state", "type",
-                    "hub")))
+            .that(in(List.of("child", "mailbox", "persistence", "entity", "message", "call", "event", "source", "state",
+                    "type", "hub")))
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(
                     describe("a factory method of Thread", (target) -> target.getOwner().isEquivalentTo(Thread.class)

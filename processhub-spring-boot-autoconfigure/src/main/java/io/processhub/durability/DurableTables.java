@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -44,6 +45,9 @@ public record DurableTables(String prefix) {
      * same as for a syntax error.
      */
     private static final int DENIED = 1142;
+
+    /** Enough for a collision on each statement of the longest script. */
+    private static final int MAX_ATTEMPTS = 10;
 
     private static final Pattern NAME = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*\\.)?[A-Za-z_][A-Za-z0-9_]*");
 
@@ -129,6 +133,22 @@ public record DurableTables(String prefix) {
     }
 
     /**
+     * Create the entity table, and add what transactions and messages need, unless that
+     * exists.
+     * @param database the database
+     * @throws UnsupportedDatabaseException if the database is not supported
+     * @throws RuntimeException if the database is unreachable or rejects the script
+     */
+    public void createForTransactions(DataSource database) {
+        createForEntities(database);
+        create(database, Dialect.of(database).transactionScript(), transactionObjects());
+    }
+
+    private List<String> transactionObjects() {
+        return List.of("(select written_at from " + entityTable() + ") migrated");
+    }
+
+    /**
      * Return whether the entity table is missing. Fails as {@link #isMissingFrom} does.
      * @param database the database
      * @return {@code true} if the table does not exist
@@ -153,14 +173,20 @@ public record DurableTables(String prefix) {
             return;
         }
         byte[] script = script(name).getBytes(StandardCharsets.UTF_8);
-        try {
-            new ResourceDatabasePopulator(new ByteArrayResource(script)).execute(database);
-        }
-        catch (ScriptException ex) {
-            // In PostgreSQL, "if not exists" fails if another member creates the table
-            // concurrently.
-            if (isMissingFrom(database, tables)) {
-                throw ex;
+        for (int attempt = 1;; attempt++) {
+            try {
+                new ResourceDatabasePopulator(new ByteArrayResource(script)).execute(database);
+                return;
+            }
+            catch (ScriptException ex) {
+                // In PostgreSQL, "if not exists" fails if another member creates the same
+                // object concurrently.
+                if (!isMissingFrom(database, tables)) {
+                    return;
+                }
+                if (attempt == MAX_ATTEMPTS) {
+                    throw ex;
+                }
             }
         }
     }
@@ -236,13 +262,17 @@ public record DurableTables(String prefix) {
     }
 
     /**
-     * Delete all entities of a hub.
+     * Delete all entities of a hub, and its idempotency keys and messages.
      * @param database the database to delete from
      * @param hubId the ID of the hub
      * @throws DataAccessException if the deletion fails
      */
     public void deleteEntities(DataSource database, String hubId) {
-        delete(database, List.of(entityTable()), hubId);
+        delete(database,
+                Stream.of(entityTable(), this.prefix + "KEY", this.prefix + "MESSAGE")
+                    .filter((table) -> !isMissingFrom(database, List.of(table)))
+                    .toList(),
+                hubId);
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
+import io.processhub.ReceivedMessage;
 import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -104,6 +105,11 @@ record TimedContext(ChildContext<@Nullable Object> real, @Nullable ManualTime ti
         // Release the calls that are held back until the child first sleeps.
         this.real.sleep(Duration.ZERO);
         this.time.sleep(duration);
+    }
+
+    @Override
+    public Optional<ReceivedMessage> message() {
+        return this.real.message();
     }
 
 }

@@ -1,6 +1,7 @@
 package io.processhub.internal.autoconfigure;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 
 import javax.sql.DataSource;
@@ -11,11 +12,15 @@ import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.durability.HubConnectionPool;
 import io.processhub.internal.durability.JdbcEntityStore;
+import io.processhub.internal.durability.JdbcTransactionalStore;
 import io.processhub.internal.durability.SchemaCheck;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
+import io.processhub.internal.runtime.TransactionalStore;
 import io.processhub.runtime.EntityStore;
+import io.processhub.runtime.NotStoredException;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.DisposableBean;
@@ -83,10 +88,10 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
     }
 
     /**
-     * Return the store for durable entities, after creating or checking its table.
+     * Create or check the table of durable entities.
      * @throws HubStartException if the table is missing or may not be read
      */
-    EntityStore entityStore(DurabilityProperties properties, ListableBeanFactory beans) {
+    void requireEntityTable(DurabilityProperties properties) {
         String table = this.tables.entityTable();
         try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
             if (shouldCreateSchema(properties, this.source)) {
@@ -110,7 +115,35 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             log.warn("The table {} could not be checked; calls to entities fail until the database is reachable: {}",
                     table, String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
         }
+    }
+
+    /**
+     * Return the store for transactions and messages. The application also starts without
+     * their tables.
+     */
+    TransactionalStore transactionalStore(DurabilityProperties properties, InstantSource clock,
+            ListableBeanFactory beans) {
+        TransactionalStore store = new JdbcTransactionalStore(this.connections, this.tables, this.hubId,
+                PropertyValidation.under(PREFIX, () -> properties.toTransactions(clock)));
+        try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
+            if (shouldCreateSchema(properties, this.source)) {
+                this.tables.createForTransactions(this.source);
+            }
+            if (!store.checkInstalled()) {
+                log.info("Each child retains at most 1,000 idempotency keys, and messages are unavailable, because {}.",
+                        TransactionalStore.NOT_INSTALLED);
+            }
+        }
+        catch (DataAccessException | NotStoredException | IllegalStateException ex) {
+            log.warn(
+                    "The tables for transactions and messages could not be created or checked. They are used as soon as they are found: {}",
+                    FailureText.withRoot(ex));
+        }
         TestRows.cleanUpEntities(this, beans);
+        return store;
+    }
+
+    EntityStore entityStore() {
         return new JdbcEntityStore(this.connections, this.tables, this.hubId, this.timeout);
     }
 

@@ -44,8 +44,10 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.runtime.WriteMonitor;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.DurableStateStore;
+import io.processhub.internal.state.StateRows;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
@@ -222,11 +224,28 @@ public final class HubBeans {
                         "Remove all but one of them, or mark one with @Primary.");
     }
 
-    private EntityStore entityStore(List<String> types) {
-        return hasCustomStore()
-                ? dependency(customStore(EntityStore.class, " and the entity types " + types + " are durable"),
-                        EntityStore.class)
-                : get(DurableDatabase.class).entityStore(this.properties.durability(), this.factory);
+    /**
+     * Return the rows of the states that are written directly, or {@code null} if the hub
+     * needs none.
+     */
+    private @Nullable StateRows stateRows(List<String> entityTypes) {
+        WriteMonitor monitor = get(DurableStores.class).monitor();
+        if (hasCustomStore()) {
+            return entityTypes.isEmpty() ? null
+                    : new StateRows(dependency(
+                            customStore(EntityStore.class, " and the entity types " + entityTypes + " are durable"),
+                            EntityStore.class), null, monitor, clock());
+        }
+        DurableDatabase database = get(DurableDatabase.class);
+        if (!entityTypes.isEmpty()) {
+            database.requireEntityTable(this.properties.durability());
+        }
+        return new StateRows(database.entityStore(),
+                database.transactionalStore(this.properties.durability(), clock(), this.factory), monitor, clock());
+    }
+
+    private Clock clock() {
+        return this.application.clock().getIfUnique(Clock::systemUTC);
     }
 
     HubSettings settings() {
@@ -311,14 +330,14 @@ public final class HubBeans {
         StateStore store = new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId());
         if (isDurable()) {
             List<String> durable = entityTypes.stream().filter(types::isDurable).toList();
-            EntityStore entities = durable.isEmpty() ? null : entityStore(durable);
+
             StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
                     HazelcastStateStore.nonDurableId(this.properties.hubId()));
-            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), entities,
+            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), stateRows(durable),
                     types::isDurable, get(DurableStores.class).monitor());
         }
         return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
-                this.application.clock().getIfUnique(Clock::systemUTC));
+                clock());
     }
 
     LocalHub hub() {

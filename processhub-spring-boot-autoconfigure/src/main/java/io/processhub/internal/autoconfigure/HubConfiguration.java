@@ -3,12 +3,15 @@ package io.processhub.internal.autoconfigure;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
 import io.processhub.internal.hub.ChildrenLifecycle;
+import io.processhub.internal.persistence.TransactionManagerObserver;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleChild;
 import io.processhub.internal.type.ChildEventListeners;
 import io.processhub.internal.type.ChildScheduling;
 
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -32,6 +35,40 @@ public class HubConfiguration {
     @Bean
     static BeanFactoryPostProcessor processHubQualifiers(Environment environment) {
         return (beans) -> HubRegistrar.qualify(beans, environment);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.http.ProblemDetail")
+    @ConditionalOnBooleanProperty("processhub.calls.problem-details")
+    static class ProblemDetails {
+
+        @Bean
+        CallProblemDetails processHubProblemDetails() {
+            return new CallProblemDetails();
+        }
+
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
+    static class Transactions {
+
+        @Bean
+        static TransactionManagerObserver processHubTransactionObserver() {
+            return new TransactionManagerObserver();
+        }
+
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = { "com.zaxxer.hikari.HikariDataSource", "org.springframework.jdbc.core.JdbcTemplate" })
+    static class Pools {
+
+        @Bean
+        static ReserveConnections processHubReserveConnections() {
+            return new ReserveConnections();
+        }
+
     }
 
 }

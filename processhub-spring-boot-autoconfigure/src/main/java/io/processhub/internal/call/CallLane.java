@@ -263,8 +263,9 @@ final class CallLane {
             .removeIf((call) -> call.isExpired(now) && expired.put(call, CallResult.Failed.of(Reason.TIMED_OUT,
                     text + "sent to " + this.sentTo + "; it may have been executed or may still be")) == null);
         this.waiting.values()
-            .removeIf((call) -> call.isExpired(now) && expired.put(call, CallResult.Failed
-                .of(quorum ? Reason.TIMED_OUT : Reason.NO_QUORUM, text + "not executed: " + this.holdReason)) == null);
+            .removeIf((call) -> call.isExpired(now)
+                    && expired.put(call, CallResult.Failed.notExecuted(quorum ? Reason.TIMED_OUT : Reason.NO_QUORUM,
+                            text + "not executed: " + this.holdReason)) == null);
         if (this.sent.isEmpty()) {
             this.batchInFlight = 0;
         }

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.HubNotRunningException;
+import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.mailbox.IdempotencyKey;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +38,14 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
         return this.send.apply(key).exceptionallyCompose((thrown) -> {
             Throwable cause = (thrown instanceof CompletionException && thrown.getCause() != null) ? thrown.getCause()
                     : thrown;
-            if (!(cause instanceof ChildCallException failure)) {
+            if (!(cause instanceof ChildCallException last)) {
                 // The hub has rejected only the retry, so the outcome is still unknown.
                 return CompletableFuture
                     .failedFuture((earlier != null && cause instanceof HubNotRunningException) ? earlier : cause);
             }
+            boolean mayHaveRun = earlier != null && !earlier.wasNotExecuted();
+            ChildCallException failure = (mayHaveRun && last.reason() == Reason.CHILD_STOPPED) ? new ChildCallException(
+                    last.key(), last.reason(), String.valueOf(last.getMessage()), null, false, true) : last;
             boolean unknown = failure.reason() == Reason.MEMBER_GONE || failure.reason() == Reason.CHILD_STOPPED;
             if (unknown && this.deadline - System.nanoTime() > pause) {
                 return CompletableFuture.runAsync(() -> {
@@ -49,7 +53,8 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
                     .thenCompose((_) -> attempt(key.retried(), Math.min(2 * pause, MAX_PAUSE), failure));
             }
             return CompletableFuture
-                .failedFuture((earlier == null || unknown) ? failure : afterRetry(failure, earlier));
+                .failedFuture((earlier == null || unknown || failure instanceof IdempotencyConflictException) ? failure
+                        : afterRetry(failure, earlier));
         });
     }
 
@@ -59,12 +64,15 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
      * unknown.
      */
     private static ChildCallException afterRetry(ChildCallException last, ChildCallException earlier) {
+        boolean notExecuted = last.wasNotExecuted() && earlier.wasNotExecuted();
         return switch (last.reason()) {
-            case TIMED_OUT, NO_QUORUM, OVERLOADED, PARKED, UNKNOWN_CHILD, NOT_SUPPORTED ->
+            case TIMED_OUT, NO_QUORUM, OVERLOADED, PARKED, UNKNOWN_CHILD,
+                    NOT_SUPPORTED ->
                 new ChildCallException(last.key(), Reason.TIMED_OUT,
-                        "The outcome of the call is unknown; repeat it with the same idempotency key. Last attempt: "
-                                + last.getMessage() + ". Attempt before: " + earlier.getMessage(),
-                        null);
+                        (notExecuted ? "The call was not executed" : "The outcome of the call is unknown")
+                                + "; repeat it with the same idempotency key. Last attempt: " + last.getMessage()
+                                + ". Attempt before: " + earlier.getMessage(),
+                        null, notExecuted, true);
             default -> last;
         };
     }

@@ -318,7 +318,8 @@ public final class HubCalls implements ChildClient.Caller {
         }
         catch (JacksonException ex) {
             return CompletableFuture.failedFuture(new ChildCallException(key, Reason.NOT_SERIALIZABLE,
-                    "child '" + key + "': the arguments cannot be sent as JSON: " + ex.getOriginalMessage(), null));
+                    "child '" + key + "': the arguments cannot be sent as JSON: " + ex.getOriginalMessage(), null, true,
+                    false));
         }
     }
 

@@ -105,7 +105,8 @@ public final class ActingClaim {
 
     private ChildState stateUnder(Claim claim) {
         ChildState created = new ChildState(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
-                this.spec.type(), this.host.checkpoints(), this.executionState, this::superseded);
+                this.spec.type(), this.host.types().stateType(this.spec.type()) != null, this.host.checkpoints(),
+                this.executionState, this::superseded);
         if (this.resumed || claim.epoch() != this.start.epoch()) {
             created.expectEntry();
         }

@@ -36,17 +36,19 @@ import io.processhub.internal.type.ChildTypes;
  * @param monitor monitors calls and callbacks
  * @param timers fires alarms and passivates entities
  * @param upgraded whether every member supports alarms
+ * @param deliveries makes a child execute its stored messages; must not block
  */
 public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Checkpoints checkpoints,
         Consumer<List<IncomingCall>> returnedCalls, ChildObserver observer, BiConsumer<ChildKey, byte[]> stateOffers,
         Consumer<CoordinatorInput> signals, Consumer<ProcessHubEvent> events, RedundancyStrategy redundancy,
-        ShutdownFlag shutdownFlag, ExecutionMonitor monitor, ChildTimers timers, BooleanSupplier upgraded) {
+        ShutdownFlag shutdownFlag, ExecutionMonitor monitor, ChildTimers timers, BooleanSupplier upgraded,
+        Consumer<ChildKey> deliveries) {
 
     /** Return a copy that sends lifecycle signals to the given consumer. */
     public ChildHost with(Consumer<CoordinatorInput> signals) {
         return new ChildHost(this.hubId, this.types, this.lease, this.checkpoints, this.returnedCalls, this.observer,
                 this.stateOffers, signals, this.events, this.redundancy, this.shutdownFlag, this.monitor, this.timers,
-                this.upgraded);
+                this.upgraded, this.deliveries);
     }
 
 }

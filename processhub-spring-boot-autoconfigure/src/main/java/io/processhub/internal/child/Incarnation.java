@@ -16,6 +16,7 @@ import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildLifecycle;
 import io.processhub.Claim;
+import io.processhub.Handover;
 import io.processhub.Role;
 import io.processhub.RoleAware;
 import io.processhub.internal.entity.Passivation;
@@ -28,11 +29,13 @@ import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.LocalTask;
+import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.ReplyGate;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.persistence.ChildState;
+import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -187,7 +190,8 @@ public final class Incarnation implements TimedChild {
 
     private ChildMailbox newMailbox() {
         return new ChildMailbox(this.main, threads(name() + "/call"), this.context::isActive, this::fenced,
-                new Callee.Operations(this.gate, (theirs) -> this.acting.state().merge(theirs), this::delete),
+                new Callee.Operations(this.gate, (theirs) -> this.acting.state().merge(theirs), this::delete,
+                        () -> this.host.deliveries().accept(key())),
                 this::returnCalls, (call) -> this.host.observer()
                     .handle(this.host.hubId(), this.context.spec(), call.method(), call.context()));
     }
@@ -221,6 +225,9 @@ public final class Incarnation implements TimedChild {
         for (IncomingCall call : unstarted) {
             if (call.replies() instanceof LocalTask task) {
                 task.drop();
+            }
+            else if (call.replies() instanceof MessageAttempt attempt) {
+                attempt.returned(key(), 0, List.of(), null, "the child is ending");
             }
             else {
                 calls.add(call);
@@ -496,6 +503,12 @@ public final class Incarnation implements TimedChild {
         instance.begin(this.context);
         instance.attach(this);
         this.acting.begin(instance);
+        if (instance.state() != null) {
+            UnitOfWork.setMainThreadOf(this::state);
+        }
+        if (instance.state() != null || state().database() != null && !(instance.bean() instanceof Handover<?>)) {
+            UnitOfWork.advise(instance.bean());
+        }
         if (!instance.hasRun() && instance.bean() instanceof ChildLifecycle lifecycle) {
             lifecycle.onActivate();
         }
@@ -531,6 +544,7 @@ public final class Incarnation implements TimedChild {
     }
 
     private void end(ChildTypes.@Nullable Instance instance, ExitReason reason) {
+        UnitOfWork.setMainThreadOf(null);
         this.roles.end();
         this.mailbox.end(this.context.spec().shutdown());
         // Send the state to the child's other copy for merging. Without a quorum
@@ -644,9 +658,9 @@ public final class Incarnation implements TimedChild {
                 task.drop();
             }
             else {
-                call.fail(ChildCallException.Reason.CHILD_STOPPED,
+                call.reply(CallResult.Failed.notExecuted(ChildCallException.Reason.CHILD_STOPPED,
                         "the call was not executed, because the entity could not be activated: "
-                                + FailureText.withRoot(ex));
+                                + FailureText.withRoot(ex)));
             }
         }
         return new ExitReason.Completed();

@@ -13,6 +13,7 @@ import io.processhub.ChildSpec;
 import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.MemberId;
+import io.processhub.ReceivedMessage;
 import io.processhub.Role;
 import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.persistence.ConfirmedWrites;
@@ -174,7 +175,12 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
                     "an alarm cannot be set, because the child does not implement " + AlarmListener.class.getName(),
                     null);
         }
-        confirmUnlessInCall(this.acting.state().stage((journal) -> journal.setAlarm(time)));
+        confirmUnlessInCall(this.acting.state().setAlarm(time));
+    }
+
+    @Override
+    public Optional<ReceivedMessage> message() {
+        return Optional.ofNullable(ChildThread.currentMessage());
     }
 
     @Override

@@ -154,6 +154,32 @@ public enum Dialect {
         return "entity-" + family() + ".sql";
     }
 
+    /** Return the name of the script that adds what transactions and messages need. */
+    public String transactionScript() {
+        return "transaction-" + family() + ".sql";
+    }
+
+    /**
+     * Return the statement that inserts rows, or overwrites those with the same value in
+     * the first column.
+     */
+    Sql upsert(String table, List<String> columns, List<List<Object>> rows) {
+        String target = table + " (" + String.join(", ", columns) + ")";
+        Sql sql = new Sql(
+                (this == H2) ? "merge into " + target + " key (" + columns.getFirst() + ")" : "insert into " + target)
+            .add(" values ")
+            .each(rows, "(?" + ", ?".repeat(columns.size() - 1) + ")", ", ", (row) -> row);
+        String updates = columns.stream()
+            .skip(1)
+            .map((column) -> column + (isMySqlFamily() ? " = values(" + column + ")" : " = excluded." + column))
+            .collect(Collectors.joining(", "));
+        return switch (this) {
+            case H2 -> sql;
+            case POSTGRESQL -> sql.add(" on conflict (" + columns.getFirst() + ") do update set " + updates);
+            case MYSQL, MARIADB -> sql.add(" on duplicate key update " + updates);
+        };
+    }
+
     private String family() {
         return ((this == MARIADB) ? MYSQL : this).name().toLowerCase(Locale.ROOT);
     }

@@ -108,20 +108,61 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     public Set<ChildKey> write(List<Write> writes) {
         Set<ChildKey> applied = new HashSet<>();
         return writes.isEmpty() ? applied : this.executor.execute((session) -> {
-            // Concurrent statements that lock rows in the same order cannot deadlock.
-            Map<Class<?>, List<Write>> byKind = writes.stream()
-                .filter((write) -> !applied.contains(write.key()))
-                .sorted(Comparator.comparing(Write::key))
-                .collect(Collectors.groupingBy(Write::getClass));
-            for (List<Write> sameKind : byKind.values()) {
-                for (List<Write> part : session.split(sameKind, JdbcEntityStore::size)) {
-                    if (apply(session, part)) {
-                        applied.addAll(keys(part));
-                    }
+            for (List<Write> part : statements(session,
+                    writes.stream().filter((write) -> !applied.contains(write.key())).toList())) {
+                if (apply(session, part)) {
+                    applied.addAll(keys(part));
                 }
             }
             return applied;
         });
+    }
+
+    /**
+     * Group writes into statements. Concurrent statements that lock rows in the same
+     * order cannot deadlock.
+     */
+    static List<List<Write>> statements(SqlSession session, List<Write> writes) {
+        return writes.stream()
+            .sorted(Comparator.comparing(Write::key))
+            .collect(Collectors.groupingBy(Write::getClass))
+            .values()
+            .stream()
+            .flatMap((sameKind) -> session.split(sameKind, JdbcEntityStore::size).stream())
+            .toList();
+    }
+
+    /** Lock a row, and return whether it meets a condition. */
+    boolean lock(SqlSession session, ChildKey key, Expected expected) throws SQLException {
+        return !session
+            .query(new Sql("select 1 from " + this.table).add(where(key, expected)).add(" for update"), (_) -> true)
+            .isEmpty();
+    }
+
+    /**
+     * Use up the version of a write without changing the content, and return whether it
+     * was unused.
+     */
+    boolean skip(SqlSession session, Replace write) throws SQLException {
+        return session.update(new Sql("update " + this.table + " set version = ?", write.entry().version())
+            .add(where(write.key(), write.expected()))) == 1;
+    }
+
+    private Sql where(ChildKey key, Expected expected) {
+        return where(List.of(key)).add(" and " + EXPECTED, expected.epoch(), expected.minVersion(),
+                expected.maxVersion());
+    }
+
+    /**
+     * Return the assignment of the write time. A table from before that column existed
+     * gets none.
+     */
+    private static Sql writtenAt(List<Replace> rows, String owner) {
+        List<Replace> changed = rows.stream().filter((row) -> row.writtenAt() != 0).toList();
+        return changed.isEmpty() ? new Sql("")
+                : new Sql(", written_at = case when " + owner + "child_key in (")
+                    .each(changed, "?", ", ", (row) -> List.of(row.key().value()))
+                    .add(") then ? else " + owner + "written_at end", changed.getFirst().writtenAt());
     }
 
     private static int size(Write write) {
@@ -134,7 +175,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     }
 
     /** Apply writes of one kind, and return whether all their conditions held. */
-    private boolean apply(SqlSession session, List<Write> writes) throws SQLException {
+    boolean apply(SqlSession session, List<Write> writes) throws SQLException {
         int count = switch (writes.getFirst()) {
             case Insert _ -> insert(session, writes.stream().map(Insert.class::cast).toList());
             case Replace _ -> replace(session, writes.stream().map(Replace.class::cast).toList());
@@ -163,7 +204,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     }
 
     private int replace(SqlSession session, List<Replace> rows) throws SQLException {
-        if (session.dialect().isMySqlFamily()) {
+        if (session.dialect().isMySqlFamily() && !session.isShared()) {
             return session.update(replaceInMySql(session.dialect(), rows));
         }
         if (rows.size() > 1) {
@@ -174,8 +215,8 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         session.requireUnlocked(this.table, where(keys(rows)));
         return session.update(new Sql("update " + this.table + " set epoch = ?, version = ?, content = ?, alarm_at = ?",
                 entry.epoch(), entry.version(), content(entry), alarm(entry))
-            .add(where(keys(rows)))
-            .add(" and " + EXPECTED, expected.epoch(), expected.minVersion(), expected.maxVersion()));
+            .add(writtenAt(rows, ""))
+            .add(where(rows.getFirst().key(), expected)));
     }
 
     /**
@@ -184,7 +225,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
      * table's statistics are.
      */
     private Sql replaceInPostgres(List<Replace> rows) {
-        return new Sql("insert into " + this.table + " (" + COLUMNS + ") select " + COLUMNS + " from (values ")
+        return new Sql("insert into " + this.table + " as e (" + COLUMNS + ") select " + COLUMNS + " from (values ")
             .each(rows, "(?, ?, ?::bigint, ?::bigint, ?::bytea, ?::bigint, ?::bigint, ?::bigint, ?::bigint)", ", ",
                     (row) -> {
                         List<Object> values = new ArrayList<>(values(row.key(), row.entry()));
@@ -196,7 +237,8 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
                     + " t where t.hub_id = s.hub_id and t.child_key = s.child_key and t.epoch = s.old_epoch"
                     + " and t.version between s.min_version and s.max_version for no key update) matched"
                     + " on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
-                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at");
+                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at")
+            .add(writtenAt(rows, "e."));
     }
 
     /** The derived table supplies NOWAIT, which an update does not have. */
@@ -212,6 +254,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             .add(perRow(rows, JdbcEntityStore::content))
             .add(", alarm_at = ")
             .add(perRow(rows, JdbcEntityStore::alarm))
+            .add(writtenAt(rows, ""))
             .add(whereExpected(rows, Replace::expected));
     }
 

@@ -53,6 +53,11 @@ public final class Sql {
         return add(" and child_key in (").each(keys, "?", ", ", (key) -> List.of(key.value())).add(")");
     }
 
+    /** Append a condition that a column has one of the given values. */
+    Sql in(String column, List<String> values) {
+        return add(column + " in (").each(values, "?", ", ", List::of).add(")");
+    }
+
     String text() {
         return this.text.toString();
     }

@@ -35,6 +35,13 @@ public final class SqlSession {
 
     private boolean inTransaction;
 
+    private boolean shared;
+
+    private boolean idleLimited;
+
+    /** Settings to send to PostgreSQL together with the next statement. */
+    private String settings = "";
+
     /** Reads one row of a result. */
     public interface RowReader<T> {
 
@@ -62,6 +69,31 @@ public final class SqlSession {
         this.dialect = dialect;
         this.timeout = timeout;
         this.guard = guard;
+    }
+
+    /** Create a session within a transaction that the application commits. */
+    static SqlSession within(Connection connection, Duration timeout) throws SQLException {
+        SqlSession session = new SqlSession(connection, Dialect.of(connection), timeout, Commit::send);
+        session.inTransaction = true;
+        session.shared = true;
+        return session;
+    }
+
+    /**
+     * Return whether the transaction is the application's, so that a conflict cannot be
+     * retried.
+     */
+    boolean isShared() {
+        return this.shared;
+    }
+
+    /** Identify the database, independently of the user and the driver's options. */
+    static String locationOf(Connection connection) throws SQLException {
+        return String.valueOf(connection.getMetaData().getURL()).replaceFirst("[?;].*", "");
+    }
+
+    String location() throws SQLException {
+        return locationOf(this.connection);
     }
 
     public Dialect dialect() {
@@ -104,7 +136,7 @@ public final class SqlSession {
      * can be short enough.
      */
     public void requireUnlocked(String table, Sql where) throws SQLException {
-        if (this.dialect != Dialect.POSTGRESQL) {
+        if (this.dialect != Dialect.POSTGRESQL && !this.shared) {
             query(new Sql("select 1 from " + this.dialect.byPrimaryKey(table)).add(where).add(" for update nowait"),
                     (_) -> true);
         }
@@ -115,13 +147,14 @@ public final class SqlSession {
         boolean wrapped = this.dialect == Dialect.POSTGRESQL && !this.inTransaction;
         String text = wrapped
                 ? "begin isolation level read committed; " + postgresSettings() + "; " + sql.text() + "; commit"
-                : sql.text();
+                : this.settings + sql.text();
+        this.settings = "";
         try (PreparedStatement statement = this.connection.prepareStatement(text)) {
             if (this.dialect.isMySqlFamily()) {
                 statement.setQueryTimeout(timeoutSeconds());
             }
             sql.bind(statement);
-            if (reader == null && !wrapped) {
+            if (reader == null && this.dialect != Dialect.POSTGRESQL) {
                 // With execute(), the MySQL driver would first query whether the session
                 // is read-only.
                 return statement.executeUpdate();
@@ -174,18 +207,51 @@ public final class SqlSession {
      */
     void begin() throws SQLException {
         if (this.dialect.isMySqlFamily()) {
-            run("set @processhub_wait = @@session.wait_timeout, @processhub_read = @@session.net_read_timeout, session wait_timeout = "
-                    + timeoutSeconds() + ", session net_read_timeout = " + timeoutSeconds());
+            limitIdleTime(this.timeout);
         }
         this.inTransaction = true;
         this.connection.setAutoCommit(false);
         if (this.dialect == Dialect.POSTGRESQL) {
-            run("set transaction isolation level read committed; " + postgresSettings()
-                    + "; set local idle_in_transaction_session_timeout = " + this.timeout.toMillis());
+            this.settings = "set transaction isolation level read committed; " + postgresSettings() + "; "
+                    + postgresIdleLimit(this.timeout) + "; ";
         }
         else if (this.dialect.isMySqlFamily()) {
             // The default level would also lock the gaps between rows.
             run("set transaction isolation level read committed");
+        }
+    }
+
+    /**
+     * Make the database end the current transaction if this member is silent for the
+     * given time.
+     */
+    void limitIdleTime(Duration limit) throws SQLException {
+        if (this.dialect.isMySqlFamily()) {
+            long seconds = limit.plusMillis(999).toSeconds();
+            run("set @processhub_wait = @@session.wait_timeout, @processhub_read = @@session.net_read_timeout, session wait_timeout = "
+                    + seconds + ", session net_read_timeout = " + seconds);
+            this.idleLimited = true;
+        }
+        else if (this.dialect == Dialect.POSTGRESQL) {
+            run(postgresIdleLimit(limit));
+        }
+    }
+
+    private static String postgresIdleLimit(Duration limit) {
+        return "set local idle_in_transaction_session_timeout = " + limit.toMillis();
+    }
+
+    void restoreIdleTime() throws SQLException {
+        if (this.idleLimited) {
+            run("set session wait_timeout = @processhub_wait, session net_read_timeout = @processhub_read");
+        }
+    }
+
+    /** Apply the hub's settings to the rest of the application's transaction. */
+    void prepareToEnd() {
+        if (this.dialect == Dialect.POSTGRESQL) {
+            this.settings = "set local enable_seqscan = off; set local lock_timeout = " + this.timeout.toMillis() + "; "
+                    + postgresIdleLimit(this.timeout) + "; ";
         }
     }
 
@@ -201,9 +267,7 @@ public final class SqlSession {
         if (this.inTransaction) {
             this.connection.rollback();
             this.connection.setAutoCommit(true);
-            if (this.dialect.isMySqlFamily()) {
-                run("set session wait_timeout = @processhub_wait, session net_read_timeout = @processhub_read");
-            }
+            restoreIdleTime();
         }
     }
 

@@ -3,6 +3,7 @@ package io.processhub.internal.entity;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -10,7 +11,9 @@ import io.processhub.AlarmListener;
 import io.processhub.internal.mailbox.LocalTask;
 import io.processhub.internal.persistence.ChildState;
 import io.processhub.internal.persistence.ConfirmedWrites;
+import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.state.CallTransaction;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.StateJournal;
 import org.jspecify.annotations.Nullable;
@@ -125,17 +128,7 @@ public final class AlarmTimer {
      * @return completes when the callback's changes are stored
      */
     public CompletableFuture<Boolean> deliverNow() {
-        return this.incarnation.submit("onAlarm", (bean) -> {
-            try {
-                deliver(bean);
-            }
-            finally {
-                ConfirmedWrites writes = this.incarnation.state().writes();
-                if (writes != null) {
-                    writes.confirm();
-                }
-            }
-        });
+        return this.incarnation.submit("onAlarm", this::deliver);
     }
 
     private void deliver(Object bean) {
@@ -148,15 +141,32 @@ public final class AlarmTimer {
         }
         long before = writes.read(StateJournal::changes);
         Instant due = state.alarm();
+        UnitOfWork unit = state.isOwned() ? UnitOfWork.current() : null;
         try {
-            ((AlarmListener) bean).onAlarm();
-            writes.change((journal) -> journal.alarmHandled(before));
+            if (unit != null) {
+                deliver((AlarmListener) bean, state, unit);
+            }
+            else {
+                ((AlarmListener) bean).onAlarm();
+                writes.change((journal) -> journal.alarmHandled(before));
+            }
             this.delay = Duration.ZERO;
         }
         catch (Throwable ex) {
-            writes.change((journal) -> journal.restoreAlarm(before, due));
+            if (unit == null) {
+                writes.change((journal) -> journal.restoreAlarm(before, due));
+            }
             retryLater(ex);
             throw new LocalTask.ReportedFailure(ex);
+        }
+    }
+
+    private void deliver(AlarmListener bean, ChildState state, UnitOfWork unit) throws Exception {
+        unit.lock();
+        if (state.isAlarmDue(this.clock.instant())) {
+            unit.transaction().triggeredBy(new CallTransaction.Trigger.Alarm(Objects.requireNonNull(state.alarm())));
+            bean.onAlarm();
+            unit.flush();
         }
     }
 

@@ -11,7 +11,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -27,15 +26,10 @@ import io.processhub.StartResult;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.AlarmIndex;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.StateStore;
-import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Activates an entity when it is called or its alarm is due, using an ordinary start
@@ -44,10 +38,6 @@ import org.slf4j.Logger;
  * limits the activations and schedules their retries.
  */
 public final class Entities {
-
-    private static final Logger log = EscapingLogger.of(Entities.class);
-
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration ACTIVATION_TIMEOUT = Duration.ofSeconds(10);
 
@@ -69,13 +59,9 @@ public final class Entities {
 
     private final InstantSource clock;
 
-    private final LogRateLimiter failures = new LogRateLimiter();
-
     private final int backlogLimit;
 
     private final List<Poller> pollers = new CopyOnWriteArrayList<>();
-
-    private volatile boolean closed;
 
     public Entities(MemberId self, Supplier<List<Member>> members, RegistryView view,
             Function<List<ChildSpec>, CompletableFuture<StartResult>> requests, ChildTypes types,
@@ -109,28 +95,19 @@ public final class Entities {
 
     /**
      * Start polling for alarms, if this member has an entity type that uses them.
-     * @param enabled whether entities may be activated now
      */
-    public void open(BooleanSupplier enabled) {
+    public void open(DueWork polling) {
         this.types.names()
             .stream()
             .filter((type) -> this.types.idleTimeout(type) != null && this.types.hasAlarms(type))
             .collect(Collectors.groupingBy(this.store::forType))
-            .forEach((source, alarmed) -> this.pollers.add(new Poller(source, alarmed, enabled)));
-        this.pollers.forEach(Threads.virtual("processhub-alarms")::start);
+            .forEach((source, alarmed) -> this.pollers.add(new Poller(source, alarmed)));
+        this.pollers.forEach((poller) -> polling.start("poll the alarms of passivated entities", poller));
     }
 
     /** Return the condition of the passivated entities' alarms that this member polls. */
     public AlarmStatus alarms() {
         return this.pollers.stream().map((poller) -> poller.status).reduce(AlarmStatus.NONE, AlarmStatus::plus);
-    }
-
-    /**
-     * Stop polling. The polling thread is not interrupted, because that would close its
-     * database connection.
-     */
-    public void close() {
-        this.closed = true;
     }
 
     private boolean isPoller(String type) {
@@ -142,22 +119,18 @@ public final class Entities {
             .isPresent();
     }
 
-    /** Polls one store, so that an outage of the database does not delay other alarms. */
-    private final class Poller implements Runnable {
+    /** Polls the alarms in one store. */
+    private final class Poller implements DueWork.Source {
 
         private final StateStore source;
 
         private final List<String> alarmed;
-
-        private final BooleanSupplier enabled;
 
         private final AlarmBacklog backlog = new AlarmBacklog(Entities.this.backlogLimit);
 
         private @Nullable AlarmIndex index;
 
         private @Nullable Instant lastPoll;
-
-        private long lastSuccess = System.nanoTime();
 
         /**
          * Follows the application's clock, but also advances while that stands still or
@@ -167,40 +140,25 @@ public final class Entities {
 
         private volatile AlarmStatus status = AlarmStatus.NONE;
 
-        Poller(StateStore source, List<String> alarmed, BooleanSupplier enabled) {
+        Poller(StateStore source, List<String> alarmed) {
             this.source = source;
             this.alarmed = alarmed;
-            this.enabled = enabled;
+
         }
 
         @Override
-        public void run() {
-            long begin = System.nanoTime();
-            while (!Entities.this.closed || this.index != null) {
-                try {
-                    TimeUnit.NANOSECONDS.sleep(Math.max(POLL_INTERVAL.toNanos() - (System.nanoTime() - begin),
-                            POLL_INTERVAL.toNanos() / 2));
-                    begin = System.nanoTime();
-                    poll();
-                    this.lastSuccess = System.nanoTime();
-                }
-                catch (InterruptedException ex) {
-                    return;
-                }
-                catch (Exception | Error ex) {
-                    failed(ex);
-                }
+        public void idle() {
+            try (AlarmIndex _ = this.index) {
+                this.index = null;
+                this.status = AlarmStatus.NONE;
             }
         }
 
-        private void poll() throws InterruptedException, ExecutionException, TimeoutException {
-            List<String> polled = (Entities.this.closed || !this.enabled.getAsBoolean()) ? List.of()
-                    : this.alarmed.stream().filter(Entities.this::isPoller).toList();
+        @Override
+        public void poll() throws InterruptedException, ExecutionException, TimeoutException {
+            List<String> polled = this.alarmed.stream().filter(Entities.this::isPoller).toList();
             if (polled.isEmpty()) {
-                try (AlarmIndex _ = this.index) {
-                    this.index = null;
-                    this.status = AlarmStatus.NONE;
-                }
+                idle();
                 return;
             }
             if (this.index == null) {
@@ -208,7 +166,7 @@ public final class Entities {
             }
             Instant now = Entities.this.clock.instant();
             Duration step = Duration.between(Objects.requireNonNullElse(this.lastPoll, now), now);
-            this.elapsed = this.elapsed.plus((step.compareTo(POLL_INTERVAL) > 0) ? step : POLL_INTERVAL);
+            this.elapsed = this.elapsed.plus((step.compareTo(DueWork.INTERVAL) > 0) ? step : DueWork.INTERVAL);
             this.lastPoll = now;
             List<ChildKey> selected = this.backlog.select(this.index.due(now),
                     (key) -> EntityKeys.isEntity(key) && polled.contains(EntityKeys.type(key)),
@@ -222,16 +180,9 @@ public final class Entities {
             }
         }
 
-        private void failed(Throwable failure) {
-            String cause = FailureText.withRoot(failure);
-            // An alarm may have been due ever since the last successful poll.
-            this.status = new AlarmStatus(Duration.ofNanos(System.nanoTime() - this.lastSuccess), 0, cause)
-                .plus(this.backlog.status());
-            String suppressed = Entities.this.failures.next(this.source, System.nanoTime());
-            if (suppressed != null && !Entities.this.closed && this.enabled.getAsBoolean()) {
-                log.warn("Failed to poll the alarms of passivated entities; will retry every second{}: {}", suppressed,
-                        cause);
-            }
+        @Override
+        public void failed(Duration unpolled, String cause) {
+            this.status = new AlarmStatus(unpolled, 0, cause).plus(this.backlog.status());
         }
 
     }

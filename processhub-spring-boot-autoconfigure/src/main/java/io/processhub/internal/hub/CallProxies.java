@@ -5,18 +5,23 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.Handover;
 import io.processhub.Hub;
+import io.processhub.HubMessage;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ResolvableType;
 
 /**
  * Creates client proxies and sends calls to children. Each call looks up the current
@@ -64,6 +69,59 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                 Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
             .thenAccept((_) -> {
             });
+    }
+
+    @Override
+    public String send(HubMessage message) {
+        return this.hub.run().sender().send(message, this::receiver);
+    }
+
+    @Override
+    public void cancelMessage(@Nullable Class<?> api, String id, String name) {
+        this.hub.run()
+            .sender()
+            .cancel((api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id), name);
+    }
+
+    /**
+     * Return the receiver of a message, unless this member can tell that it would never
+     * be delivered.
+     */
+    private ChildKey receiver(HubMessage.Target<?> target, String method) {
+        ChildKey key = target.entity() ? entityKey(target.api(), target.id(), CallOptions.defaults())
+                : ChildKey.of(target.id());
+        Optional<String> known = EntityKeys.isEntity(key) ? Optional.of(EntityKeys.type(key))
+                : this.hub.registry().find(key).map((row) -> row.spec().type());
+        // A child that does not exist yet may be started before the message is given up.
+        List<String> candidates = known.map(List::of)
+            .orElseGet(() -> this.types.names()
+                .stream()
+                .filter((type) -> this.types.idleTimeout(type) == null
+                        && this.types.beanType(type) instanceof ResolvableType bean
+                        && target.api().isAssignableFrom(bean.toClass()))
+                .toList());
+        String obstacle = "no such child exists, and no child type implements " + target.api().getName();
+        for (String type : candidates) {
+            obstacle = obstacle(type, method);
+            if (obstacle == null) {
+                return key;
+            }
+        }
+        throw new IllegalArgumentException("The message cannot be sent to '" + key + "', because " + obstacle + ".");
+    }
+
+    private @Nullable String obstacle(String type, String method) {
+        ResolvableType bean = this.types.beanType(type);
+        if (bean == null) {
+            return isKnownElsewhere(type) ? null : "no member has the type '" + type + "'";
+        }
+        if (Handover.class.isAssignableFrom(bean.toClass())
+                || this.types.stateType(type) != null && !this.types.isDurable(type)) {
+            return "the state of type '" + type
+                    + "' cannot be committed together with a message. Make the type durable, and use a State instead of Handover";
+        }
+        return (bean.toClass().isInterface() || ChildMethods.of(bean).find(method) != null) ? null
+                : ChildMethods.of(bean).missing(method);
     }
 
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,

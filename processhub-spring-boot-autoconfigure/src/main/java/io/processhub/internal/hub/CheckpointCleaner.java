@@ -11,6 +11,7 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.type.ChildTypes;
@@ -68,12 +69,14 @@ final class CheckpointCleaner {
 
     private void delete(ChildKey key, ChildRecord row) {
         this.permits.acquireUninterruptibly();
-        this.store.forType(row.spec().type()).delete(key, row.epoch()).whenComplete((forgotten, failure) -> {
-            this.permits.release();
-            if (failure != null) {
-                log.debug("Failed to delete the checkpoint of stopped child {}", key, failure);
-            }
-        });
+        this.store.forType(row.spec().type())
+            .deleteStopped(new StateClaim(key, row.startId(), row.epoch()))
+            .whenComplete((forgotten, failure) -> {
+                this.permits.release();
+                if (failure != null) {
+                    log.debug("Failed to delete the checkpoint of stopped child {}", key, failure);
+                }
+            });
     }
 
 }

@@ -32,11 +32,15 @@ import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.entity.ChildTimers;
+import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.entity.Entities;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.GuardedObserver;
+import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessagePoller;
+import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CallMessage;
@@ -138,8 +142,16 @@ final class HubRun {
 
     private final Entities entities;
 
-    /** Whether every node supports entities, alarms and idempotency keys. */
-    private volatile boolean upgraded = true;
+    private final DueWork dueWork = new DueWork(this::isReady);
+
+    private final MessageDelivery delivery;
+
+    private final MessageSender sender;
+
+    private final MessagePoller messagePoller;
+
+    /** The lowest protocol version of the nodes. */
+    private volatile int protocol = Message.PROTOCOL;
 
     private final HubLoop loop;
 
@@ -207,15 +219,20 @@ final class HubRun {
                         this::read, this.entities::activate),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
+        this.delivery = new MessageDelivery(self.id(), states, types.json(), this.calls, (key) -> mailbox(key, false));
+        this.sender = new MessageSender(this.hubId, this.delivery, states, types.json(), guardedObserver);
+        this.messagePoller = new MessagePoller(this.delivery, this::pollsMessages);
         // Use the cluster's time, because members compare each other's timestamps in
         // epochs and in the records of stopped children.
         MonotonicClock clock = new MonotonicClock(cluster.time());
         this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
         Checkpoints checkpoints = new Checkpoints(states, listener::stateLost);
         ShutdownFlag leaving = new ShutdownFlag();
-        this.threads = new ChildThreads(new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls,
-                guardedObserver, this.calls::merge, this::onChildInput, listener, strategies, leaving,
-                new ExecutionMonitor(execution), this.childTimers, this::isUpgraded), this::isClaimed);
+        this.threads = new ChildThreads(
+                new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls, guardedObserver,
+                        this.calls::merge, this::onChildInput, listener, strategies, leaving,
+                        new ExecutionMonitor(execution), this.childTimers, this::isUpgraded, this.delivery::deliver),
+                this::isClaimed);
         this.maintenance = new StateMaintenance(this.threads, checkpoints, types);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
@@ -253,7 +270,7 @@ final class HubRun {
 
     /** Return whether this member may activate entities and start schedules. */
     private boolean isReady() {
-        return this.upgraded && this.gate.isOpen() && this.coordinator.quorum().held();
+        return isUpgraded() && this.gate.isOpen() && this.coordinator.quorum().held();
     }
 
     private CompletionStage<@Nullable ChildRecord> read(ChildKey key) {
@@ -330,7 +347,10 @@ final class HubRun {
         this.timer.add("check the stored states", this.maintenance);
         this.timer.add("fire alarms and passivate entities", this.childTimers);
         this.loop.start();
-        this.entities.open(this::isReady);
+        this.entities.open(this.dueWork);
+        if (this.store.database() != null) {
+            this.dueWork.start("poll the stored messages", this.messagePoller);
+        }
         Polling.await(this.coordinator::knowsAllNodes, HANDSHAKE_TIMEOUT);
         if (!Polling.await(() -> this.coordinator.registry().firstSync().isComplete() || !this.gate.isOpen(),
                 FIRST_SYNC_TIMEOUT)) {
@@ -429,7 +449,7 @@ final class HubRun {
         if (this.loadMeter != null) {
             this.loadMeter.close();
         }
-        this.entities.close();
+        this.dueWork.close();
         this.timer.close();
         this.maintenance.close();
         this.loop.stop();
@@ -497,7 +517,27 @@ final class HubRun {
     }
 
     boolean isUpgraded() {
-        return this.upgraded;
+        return this.protocol >= Message.ENTITY_PROTOCOL;
+    }
+
+    /**
+     * The oldest member polls. During an upgrade all do, because the oldest may not know
+     * messages.
+     */
+    private boolean pollsMessages() {
+        return this.protocol < Message.TRANSACTION_PROTOCOL || this.coordinator.members()
+            .stream()
+            .filter((member) -> !member.isLeaving())
+            .limit(1)
+            .anyMatch((member) -> member.id().equals(this.self.id()));
+    }
+
+    MessageDelivery delivery() {
+        return this.delivery;
+    }
+
+    MessageSender sender() {
+        return this.sender;
     }
 
     RequestGate gate() {
@@ -546,7 +586,7 @@ final class HubRun {
         this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count));
         return new Vitals(this.loop.lag(), this.lease.remaining(), this.coordinator.registry().synchronizer().repairs(),
                 this.coordinator.arbiterFailure(), this.arbitrated, stalled, this.store.durableWrites(),
-                this.entities.alarms().plus(this.childTimers.alarms()));
+                this.entities.alarms().plus(this.childTimers.alarms()), this.messagePoller.backlog());
     }
 
     /** Routes the messages and membership changes of the cluster. Never blocks. */
@@ -560,7 +600,8 @@ final class HubRun {
 
         @Override
         public void nodesChanged(String self, List<String> nodes, int protocol) {
-            HubRun.this.upgraded = protocol >= Message.ENTITY_PROTOCOL;
+            HubRun.this.protocol = protocol;
+            HubRun.this.store.protocolChanged(protocol);
             HubRun.this.maintenance.nodesChanged(nodes);
             post(new CoordinatorInput.NodesChanged(self, nodes, protocol));
         }

@@ -30,6 +30,7 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.ChildTraits;
@@ -401,6 +402,10 @@ public final class LocalHub implements Hub {
      */
     public ExecutionMonitor monitor() {
         return this.run.threads().monitor();
+    }
+
+    public MessageDelivery messages() {
+        return this.run.delivery();
     }
 
     public Vitals vitals() {

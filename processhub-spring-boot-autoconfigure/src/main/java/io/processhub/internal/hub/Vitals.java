@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import io.processhub.internal.entity.AlarmStatus;
 import io.processhub.internal.protocol.StallStep;
+import io.processhub.internal.runtime.MessageStore;
 import io.processhub.internal.runtime.WriteMonitor;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +26,11 @@ import org.jspecify.annotations.Nullable;
  * for each of the {@link #STALL_STEPS} that has any
  * @param writes the condition of this member's writes to durable storage
  * @param alarms the condition of the alarms for which this member is responsible
+ * @param messages the backlog of the whole hub
  */
 public record Vitals(Duration loopLag, @Nullable Duration leaseRemaining, long repairs, @Nullable String arbiterFailure,
-        boolean arbitrated, Map<String, Integer> stalled, WriteMonitor.Status writes, AlarmStatus alarms) {
+        boolean arbitrated, Map<String, Integer> stalled, WriteMonitor.Status writes, AlarmStatus alarms,
+        MessageStore.Backlog messages) {
 
     /** The IDs of the things that a stalled child can be waiting for. */
     public static final List<String> STALL_STEPS = Stream.of(StallStep.values()).map(StallStep::id).toList();

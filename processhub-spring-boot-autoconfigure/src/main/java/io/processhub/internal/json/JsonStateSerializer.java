@@ -50,17 +50,17 @@ public final class JsonStateSerializer implements StateSerializer {
 
     @Override
     public byte[] serialize(Object state, Type type) {
-        return this.json.bytes(state, type);
+        return StateVersions.of(type).stamp(this.json.bytes(state, type));
     }
 
     @Override
     public Object deserialize(byte[] bytes, Type type) throws IOException {
-        return required(this.json.read(bytes, type), type);
+        return required(this.json.read(StateVersions.of(type).migrate(bytes, this.json), type), type);
     }
 
     /** Deserialize a state, and report the stored fields that its classes do not have. */
     public Object deserialize(byte[] bytes, Type type, BiConsumer<Class<?>, String> unknown) throws IOException {
-        return required(this.json.read(bytes, type, unknown), type);
+        return required(this.json.read(StateVersions.of(type).migrate(bytes, this.json), type, unknown), type);
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 
+import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -269,6 +270,13 @@ public final class ValueJson {
         return this.mapper.readerFor(type(type)).withAttribute(UnknownProperties.class, listener).readValue(json);
     }
 
+    /** Return whether a property may be part of a type's own data. */
+    boolean mayWrite(Class<?> type, String property) {
+        return type == Object.class || Map.class.isAssignableFrom(type) || JsonNode.class.isAssignableFrom(type)
+                || this.layouts.get(type).written().contains(property) || Arrays.stream(type.getDeclaredMethods())
+                    .anyMatch((method) -> method.isAnnotationPresent(JsonAnyGetter.class));
+    }
+
     /** Return the first difference between a value and its deserialized copy, if any. */
     ValueComparison.@Nullable Difference compare(Object value, Object copy) {
         return new ValueComparison(this.layouts).compare(value, copy, Set.of());
@@ -369,7 +377,8 @@ public final class ValueJson {
         public boolean handleUnknownProperty(DeserializationContext context, JsonParser parser,
                 @Nullable ValueDeserializer<?> deserializer, Object owner, String name) {
             Class<?> type = (owner instanceof Class<?> known) ? known : owner.getClass();
-            if (context.getAttribute(UnknownProperties.class) instanceof UnknownProperties listener) {
+            if (context.getAttribute(UnknownProperties.class) instanceof UnknownProperties listener
+                    && !parser.hasToken(JsonToken.VALUE_NULL)) {
                 listener.found(type, name);
             }
             String capitalized = StringUtils.capitalize(name);

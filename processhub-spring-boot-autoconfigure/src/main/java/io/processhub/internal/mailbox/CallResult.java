@@ -11,6 +11,11 @@ import tools.jackson.core.JacksonException;
 /** The outcome of a call to a child. */
 public sealed interface CallResult {
 
+    /** Return the result of a method, which is serialized unless it is immutable. */
+    static CallResult of(@Nullable Object value, Type declared, ValueJson json) {
+        return json.areShared(value) ? new Shared(value) : written(value, declared, json);
+    }
+
     /**
      * Serialize a reply as JSON.
      * @param declared the reply type that the child declares
@@ -36,6 +41,10 @@ public sealed interface CallResult {
 
     /** A call that failed without a reply. */
     record Failed(CallMessage.Failure failure) implements CallResult {
+
+        public static Failed notExecuted(Reason reason, String text) {
+            return new Failed(new CallMessage.Failure(reason, text, null, null, true));
+        }
 
         public static Failed of(Reason reason, String text) {
             return new Failed(new CallMessage.Failure(reason, text, null));

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.Threads;
@@ -70,8 +72,9 @@ public final class Callee {
      * @param gate delays each reply until the call's writes are confirmed
      * @param merge merges a serialized state into the bean's state
      * @param delete deletes the entity that the bean represents
+     * @param deliver makes the child execute its stored messages
      */
-    public record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable delete) {
+    public record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable delete, Runnable deliver) {
     }
 
     /**
@@ -79,11 +82,10 @@ public final class Callee {
      * holds no reference to the call's arguments, so that they can be garbage collected.
      */
     private record Outcome(ChildKey key, String method, ChildMethods.@Nullable Target target, ValueJson json,
-            boolean expectsDeclared, ReplyGate.Ticket ticket) {
+            boolean expectsDeclared, CallTicket ticket) {
 
         CallResult returned(@Nullable Object value) {
-            return finish(this.json.areShared(value) ? new CallResult.Shared(value)
-                    : CallResult.written(value, (this.target != null) ? this.target.reply() : void.class, this.json));
+            return finish(CallResult.of(value, (this.target != null) ? this.target.reply() : void.class, this.json));
         }
 
         CallResult threw(Throwable thrown) {
@@ -121,12 +123,19 @@ public final class Callee {
         if (call.replies() instanceof LocalTask task) {
             return run(task, call.key());
         }
-        ChildMethods.Target target = this.methods.find(call.method());
+        if (call.method().equals(ChildMethods.DELIVER)) {
+            this.operations.gate().touch();
+            this.operations.deliver().run();
+            call.reply(new CallResult.Shared(null));
+            return null;
+        }
+        ChildMethods.Target target = (call.replies() instanceof MessageAttempt) ? this.methods.findStored(call.method())
+                : this.methods.find(call.method());
         if (target == null && !call.method().equals(ChildMethods.MERGE) && !call.method().equals(ChildMethods.DELETE)) {
             call.fail(Reason.NOT_SUPPORTED, this.methods.missing(call.method()));
             return null;
         }
-        ReplyGate.Ticket ticket = this.operations.gate().admit(call, this.methods);
+        CallTicket ticket = this.operations.gate().admit(call, this.methods);
         if (ticket == null) {
             return null;
         }
@@ -138,14 +147,16 @@ public final class Callee {
         try {
             if (target != null) {
                 @Nullable Object[] args = call.args().values(target.types());
-                ticket.begin(isConcurrent());
+                ticket.begin(call, target, isConcurrent());
                 invoked = true;
                 reply = target.call(this.bean, args);
             }
             else {
+                ticket.beginExclusively(call.method());
                 reply = operate(call);
             }
             stage = ReactiveReturnAdapter.future(reply, call.timeLeft());
+            ticket.returned();
         }
         catch (Throwable ex) {
             call.reply(failed(outcome, ex, invoked));
@@ -164,9 +175,9 @@ public final class Callee {
     }
 
     private @Nullable Throwable run(LocalTask task, ChildKey key) {
-        ReplyGate.Ticket ticket = this.operations.gate().ticket();
-        ticket.begin(isConcurrent());
-        Throwable thrown = task.run(key, this.bean, () -> ticket.rollBack(false));
+        CallTicket ticket = this.operations.gate().ticket();
+        ticket.begin(task.operation(), isConcurrent());
+        Throwable thrown = task.run(key, this.bean, ticket);
         try {
             ticket.confirm();
             return thrown;
@@ -175,6 +186,9 @@ public final class Callee {
             // No handling is needed: the failed write has been logged, and the child is
             // being restarted.
             return ex;
+        }
+        finally {
+            task.executed().complete(true);
         }
     }
 
@@ -190,8 +204,14 @@ public final class Callee {
 
     private CallResult failed(Outcome outcome, Throwable thrown, boolean invoked) {
         if (!invoked && thrown instanceof JacksonException ex) {
-            return outcome.finish(CallResult.Failed.of(Reason.NOT_SERIALIZABLE,
+            return outcome.finish(CallResult.Failed.notExecuted(Reason.NOT_SERIALIZABLE,
                     "the arguments do not match the method's parameters: " + ex.getOriginalMessage()));
+        }
+        if (outcome.ticket().wasDeniedConnection(this.bean, thrown)) {
+            CallFailures.log(outcome.key(), outcome.method(), thrown);
+            outcome.ticket().rollBack(false);
+            return outcome.finish(CallResult.Failed.of(Reason.OVERLOADED,
+                    "the call was not executed: " + FailureText.withRoot(thrown)));
         }
         if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
             outcome.ticket().rollBack(false);
@@ -208,8 +228,20 @@ public final class Callee {
         synchronized (this) {
             this.pendingReplies.put(token, call);
         }
-        long caller = Thread.currentThread().threadId();
+        CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         stage.whenComplete((reply, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            }
+            else {
+                result.complete(reply);
+            }
+        });
+        if (!result.isDone()) {
+            outcome.ticket().suspend();
+        }
+        long caller = Thread.currentThread().threadId();
+        result.whenComplete((reply, failure) -> {
             if ((failure != null || outcome.ticket().mayWait()) && Thread.currentThread().threadId() != caller) {
                 // Wait for the store on a new thread, because the thread that completed
                 // the future might not be allowed to block.
@@ -219,17 +251,14 @@ public final class Callee {
                 fulfil(token, outcome, reply, failure);
             }
         });
-        if (isPromised(token)) {
-            outcome.ticket().suspend();
-            outcome.ticket().flush();
-        }
+
         this.onPendingReply.run();
     }
 
     private void fulfil(Object token, Outcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
         Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
                 : failure;
-        if (beginCompletion(token) || outcome.ticket().mayWait()) {
+        if (beginCompletion(token) || outcome.ticket().mayWait() || UnitOfWork.current() != null) {
             CallResult result = (cause == null) ? outcome.returned(reply) : outcome.threw(cause);
             IncomingCall open = removePendingReply(token);
             if (open != null) {

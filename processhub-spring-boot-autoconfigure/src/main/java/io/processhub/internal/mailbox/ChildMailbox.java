@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -16,6 +17,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
+import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +104,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
         this(main, threads, active, restart,
                 new Callee.Operations(new ReplyGate(() -> null, InstantSource.system()), merging, () -> {
+                }, () -> {
                 }), returnedCalls, callObserver);
     }
 
@@ -317,6 +320,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         }
         catch (RuntimeException | Error ex) {
             log.error("Failed to complete a call to child {}; continuing with the next call.", call.key(), ex);
+            if (call.replies() instanceof MessageAttempt attempt) {
+                attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
+            }
+            Optional.ofNullable(UnitOfWork.current()).ifPresent(UnitOfWork::end);
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
+import io.processhub.ReceivedMessage;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,20 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
      */
     static @Nullable ChildThread current() {
         return CURRENT.get();
+    }
+
+    /** Return the child whose code the current thread runs, if any. */
+    public static @Nullable ChildKey currentKey() {
+        ChildThread current = current();
+        return (current != null) ? current.key : null;
+    }
+
+    /** Return the message that the current thread is executing, if any. */
+    public static @Nullable ReceivedMessage currentMessage() {
+        ChildThread current = current();
+        return (current != null && current.call != null && current.call.replies() instanceof MessageAttempt attempt)
+                ? new ReceivedMessage(attempt.message().id(), current.call.context().get(MessageAttempt.FAILURE))
+                : null;
     }
 
     /** Return whether the current thread runs a child's code. */

@@ -1,14 +1,13 @@
 package io.processhub.internal.mailbox;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
+import io.processhub.internal.runtime.TextDigest;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The idempotency key of a call, in the form in which it is sent with the call.
@@ -25,19 +24,8 @@ public record IdempotencyKey(UUID hash, long sentAt, boolean retry, @Nullable UU
     private static final String ENTRY = "idempotency-key";
 
     public static IdempotencyKey of(String method, String key, String user) {
-        return new IdempotencyKey(digest(method + '\n' + key), System.currentTimeMillis(), false,
-                digest(user.length() + " " + user + key));
-    }
-
-    private static UUID digest(String text) {
-        try {
-            ByteBuffer digest = ByteBuffer
-                .wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
-            return new UUID(digest.getLong(), digest.getLong());
-        }
-        catch (NoSuchAlgorithmException ex) {
-            throw new IllegalStateException(ex);
-        }
+        return new IdempotencyKey(TextDigest.of(method + '\n' + key), System.currentTimeMillis(), false,
+                TextDigest.of(user.length() + " " + user + key));
     }
 
     static @Nullable IdempotencyKey read(Map<String, String> context) {
@@ -55,7 +43,7 @@ public record IdempotencyKey(UUID hash, long sentAt, boolean retry, @Nullable UU
      * name.
      */
     @Nullable UUID identity(String method) {
-        return (this.request != null) ? digest(this.request + method) : null;
+        return (this.request != null) ? TextDigest.of(this.request + method) : null;
     }
 
     public IdempotencyKey retried() {
@@ -68,6 +56,32 @@ public record IdempotencyKey(UUID hash, long sentAt, boolean retry, @Nullable UU
         copy.put(ENTRY,
                 this.hash + " " + this.sentAt + " " + this.retry + ((this.request != null) ? " " + this.request : ""));
         return copy;
+    }
+
+    /**
+     * Return a hash of a call's arguments, which is never 0. It ignores what differs
+     * between JVMs and application versions: the order within a collection, the scale of
+     * a number, and properties that are null.
+     */
+    static long fingerprint(IncomingArguments args) {
+        return TextDigest
+            .of(args.json().tree(args.text()).valueStream().map(IdempotencyKey::canonical).toList().toString())
+            .getMostSignificantBits() | 1;
+    }
+
+    private static String canonical(JsonNode node) {
+        if (node.isObject()) {
+            return node.propertyStream()
+                .map((property) -> Map.entry(property.getKey(), canonical(property.getValue())))
+                .filter((property) -> !property.getValue().equals("null"))
+                .map((property) -> property.getKey().length() + " " + property)
+                .sorted()
+                .collect(Collectors.joining(",", "{", "}"));
+        }
+        if (node.isArray()) {
+            return node.valueStream().map(IdempotencyKey::canonical).sorted().toList().toString();
+        }
+        return node.isNumber() ? node.decimalValue().stripTrailingZeros().toString() : node.toString();
     }
 
 }

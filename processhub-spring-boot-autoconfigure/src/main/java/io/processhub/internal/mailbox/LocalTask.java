@@ -22,27 +22,26 @@ public record LocalTask(String operation, Consumer<Object> action, BooleanSuppli
         CompletableFuture<Boolean> executed) implements CallReplies {
 
     /** Run the action, and return the exception that it threw or {@code null}. */
-    @Nullable Throwable run(ChildKey key, Object bean, Runnable rollBack) {
+    @Nullable Throwable run(ChildKey key, Object bean, CallTicket ticket) {
         if (!this.allowed.getAsBoolean()) {
             drop();
             return null;
         }
         try {
             this.action.accept(bean);
+            ticket.returned();
             return null;
         }
         catch (ReportedFailure ex) {
-            rollBack.run();
+            ticket.rollBack(false);
             return ex.getCause();
         }
         catch (Throwable ex) {
-            rollBack.run();
+            ticket.rollBack(false);
             CallFailures.log(key, this.operation, ex);
             return ex;
         }
-        finally {
-            this.executed.complete(true);
-        }
+
     }
 
     public void drop() {

@@ -12,6 +12,7 @@ import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.ChildPausedException;
+import io.processhub.IdempotencyConflictException;
 import io.processhub.MemberId;
 import io.processhub.internal.json.SharedValues;
 import io.processhub.internal.protocol.CallMessage;
@@ -186,7 +187,7 @@ public final class OutgoingCall {
         end(new ChildCallException(this.key, Reason.MEMBER_GONE,
                 "child '" + this.key
                         + "': the hub on the caller's member stopped; the call may or may not have been executed",
-                null));
+                null, false, isKeyed()));
     }
 
     private @Nullable Object value(CallResult outcome) throws Throwable {
@@ -198,12 +199,20 @@ public final class OutgoingCall {
         };
     }
 
+    private boolean isKeyed() {
+        return IdempotencyKey.read(this.context) != null;
+    }
+
     private Throwable exception(CallMessage.Failure failure) {
+        if (failure.reason() == Reason.NOT_SUPPORTED
+                && IdempotencyConflictException.class.getName().equals(failure.thrown())) {
+            return new IdempotencyConflictException(this.key);
+        }
         Throwable declared = (failure.thrown() != null && failure.exception() != null)
                 ? DeclaredExceptions.read(failure.thrown(), failure.exception(), this.exceptions, this.args.json())
                 : null;
         return (declared != null) ? declared : new ChildCallException(this.key, failure.reason(),
-                "child '" + this.key + "': " + failure.text(), failure.thrown());
+                "child '" + this.key + "': " + failure.text(), failure.thrown(), failure.notExecuted(), isKeyed());
     }
 
     private @Nullable Object read(String json) {
@@ -214,7 +223,7 @@ public final class OutgoingCall {
             throw new ChildCallException(this.key, Reason.NOT_SERIALIZABLE,
                     "child '" + this.key + "': the reply " + ArgsError.shortened(json) + " cannot be read as "
                             + this.replyType.getTypeName() + ": " + ex.getOriginalMessage(),
-                    null);
+                    null, false, isKeyed());
         }
     }
 

@@ -1,18 +1,20 @@
 package io.processhub.internal.mailbox;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.UUID;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
+import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.persistence.ChildState;
 import io.processhub.internal.persistence.ConfirmedWrites;
-import io.processhub.internal.persistence.Savepoint;
 import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.type.ChildMethods;
@@ -46,7 +48,7 @@ public final class ReplyGate {
         this.clock = clock;
     }
 
-    private @Nullable ConfirmedWrites writes() {
+    @Nullable ConfirmedWrites writes() {
         ChildState current = this.state.get();
         return (current != null) ? current.writes() : null;
     }
@@ -73,37 +75,68 @@ public final class ReplyGate {
     }
 
     /**
-     * Begin a call that has no idempotency key, and return the {@link Ticket} that
+     * Begin a call that has no idempotency key, and return the {@link CallTicket} that
      * confirms the call's writes.
      */
-    Ticket ticket() {
-        return new Ticket(writes(), null);
+    CallTicket ticket() {
+        return new CallTicket(this, this.state.get(), null);
+    }
+
+    void used() {
+        touch();
+        this.uses.incrementAndGet();
+    }
+
+    private @Nullable CallTicket admit(MessageAttempt attempt) {
+        String obstacle = Objects.requireNonNull(this.state.get()).messageObstacle(attempt.outbox());
+        if (obstacle == null && attempt.pending().getAsBoolean()) {
+            return ticket();
+        }
+        attempt.end((obstacle != null) ? MessageAttempt.Verdict.UNSUPPORTED : MessageAttempt.Verdict.INTERRUPTED,
+                Objects.toString(obstacle, ""));
+        return null;
     }
 
     /**
      * Begin a call, checking its idempotency key if it has one.
-     * @return the {@link Ticket} that confirms the call's writes, or {@code null} if the
-     * call must not be executed and has already received a response
+     * @return the {@link CallTicket} that confirms the call's writes, or {@code null} if
+     * the call must not be executed and has already received a response
      */
-    @Nullable Ticket admit(IncomingCall call, ChildMethods methods) {
+    @Nullable CallTicket admit(IncomingCall call, ChildMethods methods) {
         IdempotencyKey key = IdempotencyKey.read(call.context());
         if (key == null) {
-            return ticket();
+            return (call.replies() instanceof MessageAttempt attempt) ? admit(attempt) : ticket();
         }
-        ConfirmedWrites writes = writes();
-        if (writes == null) {
+        ChildState current = this.state.get();
+        ConfirmedWrites writes = (current != null) ? current.writes() : null;
+        if (current == null || writes == null) {
             call.fail(Reason.NOT_SUPPORTED,
                     "the call was not executed: an idempotency key is stored with the state, so the"
-                            + " child must implement Handover and have exactly one active replica");
+                            + " child must implement Handover or have a State, and have exactly one active replica");
             return null;
         }
-        UUID identity = key.identity(methods.stableName(call.method()));
-        switch (writes
-            .read((journal) -> journal.admit(key.hash(), identity, key.sentAt(), key.retry(), this.clock.instant()))) {
+        Instant now = this.clock.instant();
+        StateEnvelope.Receipt receipt = new StateEnvelope.Receipt(key.sentAt(), now.toEpochMilli(), null,
+                key.identity(methods.stableName(call.method())),
+                current.isOwned() ? IdempotencyKey.fingerprint(call.args()) : 0);
+        Admission admission;
+        try {
+            admission = writes.admit(new StateJournal.KeyedCall(key.hash(), receipt, key.retry(), current.isOwned()),
+                    current.row(), now);
+        }
+        catch (ChildStateException ex) {
+            call.reply(CallResult.Failed.notExecuted(Reason.CHILD_STOPPED,
+                    "the call was not executed: " + ex.getMessage()));
+            return null;
+        }
+        switch (admission) {
             case Admission.Execute execute -> {
-                return new Ticket(writes, execute);
+                return new CallTicket(this, current, execute);
             }
-            case Admission.Replay replay -> call.reply(new Ticket(writes, null).release(decode(replay.reply())));
+            case Admission.Replay replay -> call.reply(ticket().release(decode(replay.reply())));
+            case Admission.Conflict _ -> call.reply(new CallResult.Failed(new CallMessage.Failure(Reason.NOT_SUPPORTED,
+                    "the idempotency key has been used with other arguments",
+                    IdempotencyConflictException.class.getName())));
             case Admission.InProgress _ ->
                 call.fail(Reason.CHILD_STOPPED, "an earlier call with the same idempotency key is still executing");
             case Admission.Unknown _ -> call.fail(Reason.TIMED_OUT,
@@ -113,7 +146,7 @@ public final class ReplyGate {
         return null;
     }
 
-    private static byte[] encode(CallResult result, ValueJson json) {
+    static byte[] encode(CallResult result, ValueJson json) {
         return switch (result) {
             case CallResult.Shared shared -> encode(CallResult.written(shared.value(), Object.class, json), json);
             case CallResult.Serialized written -> ("=" + written.json()).getBytes(StandardCharsets.UTF_8);
@@ -131,128 +164,6 @@ public final class ReplyGate {
                     new CallMessage.Failure(Reason.valueOf(parts[0]), parts[1], parts[2], parts[3]));
         }
         return new CallResult.Serialized(text);
-    }
-
-    /**
-     * Tracks one executing call, and delays its reply until the child's writes are
-     * confirmed. It holds no reference to the call's arguments.
-     */
-    final class Ticket {
-
-        private final @Nullable ConfirmedWrites writes;
-
-        private final Admission.@Nullable Execute keyed;
-
-        private volatile @Nullable Savepoint savepoint;
-
-        /** Whether only this call has used the bean since the savepoint. */
-        private volatile boolean alone;
-
-        private volatile boolean restart;
-
-        /** Whether other calls may have used the bean since the savepoint. */
-        private volatile boolean interleaved;
-
-        private Ticket(@Nullable ConfirmedWrites writes, Admission.@Nullable Execute keyed) {
-            this.writes = writes;
-            this.keyed = keyed;
-        }
-
-        /**
-         * Prepare to undo a call. A child with a {@code run} method can only be
-         * restarted, which is done only if it relies on confirmed writes or idempotency
-         * keys.
-         */
-        void begin(boolean concurrent) {
-            ChildState current = ReplyGate.this.state.get();
-            if (current != null && this.writes != null) {
-                this.interleaved = concurrent;
-                this.alone = !concurrent && !current.hasRun();
-                this.savepoint = current.savepoint(
-                        !current.hasRun() || this.keyed != null || this.writes.read(StateJournal::usesConfirmedWrites));
-            }
-        }
-
-        /** Record that other calls may run before this one ends. */
-        void suspend() {
-            this.alone = false;
-            this.interleaved = true;
-        }
-
-        /** Undo the unsaved changes of a call that has thrown an exception. */
-        void rollBack(boolean declared) {
-            Savepoint before = this.savepoint;
-            // A business exception is too common to restart a child that other calls are
-            // changing.
-            this.restart = before != null && !(declared && this.interleaved) && before.rollBack(this.alone, declared);
-        }
-
-        /** Start writing what the call has saved so far, without waiting. */
-        void flush() {
-            if (this.writes != null) {
-                this.writes.flush();
-            }
-        }
-
-        /** Return whether {@link #release} may wait for the store. */
-        boolean mayWait() {
-            return this.writes != null && (this.keyed != null || this.writes.isPending());
-        }
-
-        /** Record a call's result under its idempotency key, if it has one. */
-        void record(CallResult result, ValueJson json) {
-            Admission.Execute call = this.keyed;
-            if (this.writes == null || call == null) {
-                return;
-            }
-            CallMessage.Failure failure = (result instanceof CallResult.Failed failed) ? failed.failure() : null;
-            byte[] reply = (failure != null && failure.reason() == Reason.CHILD_STOPPED) ? null : encode(result, json);
-            // Treat an exception that the method declares as a final reply. Any other
-            // failure may be temporary, so a retry may execute the call again.
-            boolean repeatable = failure != null && failure.exception() == null;
-            this.writes.write((journal) -> journal.finish(call, reply, repeatable));
-        }
-
-        /**
-         * Wait until the store has confirmed the saved changes.
-         * @return the given result, or a failure if the changes were not confirmed
-         */
-        CallResult release(CallResult result) {
-            touch();
-            ReplyGate.this.uses.incrementAndGet();
-            try {
-                confirm();
-                return result;
-            }
-            catch (ChildStateException ex) {
-                return CallResult.Failed.of(Reason.CHILD_STOPPED,
-                        ex.getMessage() + ". The child restarts from its stored state.");
-            }
-        }
-
-        /**
-         * Wait until the store has confirmed the saved changes.
-         * @throws ChildStateException if they are not confirmed
-         */
-        void confirm() {
-            Savepoint failed = this.restart ? this.savepoint : null;
-            if (failed != null && this.alone) {
-                failed.saveEarlierChanges();
-            }
-            if (this.writes != null) {
-                this.writes.confirm();
-            }
-            // If the replica was promoted during the call, it now has a different writer.
-            // Confirm that writer's changes too.
-            ConfirmedWrites current = writes();
-            if (current != null && current != this.writes) {
-                current.confirm();
-            }
-            if (failed != null) {
-                failed.restart().run();
-            }
-        }
-
     }
 
 }

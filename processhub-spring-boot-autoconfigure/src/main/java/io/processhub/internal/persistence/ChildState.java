@@ -2,13 +2,14 @@ package io.processhub.internal.persistence;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 import io.processhub.AlarmListener;
@@ -23,17 +24,21 @@ import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCopy;
+import io.processhub.internal.runtime.StateRow;
 import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.runtime.TransactionalStore;
 import io.processhub.internal.state.CheckpointWriter;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.type.ChildTypes;
+import io.processhub.internal.type.InjectedState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Restores, checkpoints and hands over the state of one incarnation. If the bean does not
- * implement {@link Handover} or {@link AlarmListener}, the state store is never accessed.
+ * Restores, checkpoints and hands over the state of one incarnation. If the bean has no
+ * {@code State} and implements neither {@link Handover} nor {@link AlarmListener}, the
+ * state store is never accessed.
  */
 public final class ChildState {
 
@@ -50,6 +55,13 @@ public final class ChildState {
     private final StateClaim claim;
 
     private final StateStore store;
+
+    private final String type;
+
+    private volatile @Nullable OwnedState owned;
+
+    /** The state's row, if it supported transactions when it was opened. */
+    private volatile @Nullable StateRow row;
 
     private final Checkpoints checkpoints;
 
@@ -95,13 +107,15 @@ public final class ChildState {
 
     /**
      * Create an instance whose state has not been loaded yet.
+     * @param ownsState whether the bean has a {@code State}
      * @param superseded called with the newer epoch if another claim has opened the state
      */
-    public ChildState(StateClaim claim, String type, Checkpoints checkpoints, StateOwner owner,
+    public ChildState(StateClaim claim, String type, boolean ownsState, Checkpoints checkpoints, StateOwner owner,
             LongConsumer superseded) {
         this.superseded = superseded;
         this.claim = claim;
-        this.store = checkpoints.store().forType(type);
+        this.store = checkpoints.store().forType(type).forChild(claim.key(), ownsState);
+        this.type = type;
         this.checkpoints = checkpoints;
         this.owner = owner;
     }
@@ -144,12 +158,22 @@ public final class ChildState {
      * claim
      */
     public boolean begin(ChildTypes.Instance built) throws InterruptedException {
-        if (!(built.bean() instanceof Handover<?>) && !(built.bean() instanceof AlarmListener)) {
+        InjectedState injected = built.state();
+        if (injected == null && !(built.bean() instanceof Handover<?>) && !(built.bean() instanceof AlarmListener)) {
             return false;
         }
-        ConfirmedWrites confirmed = openJournal(StateJournal::new);
+        ConfirmedWrites confirmed = openJournal(true);
         byte[] newest = confirmed.read(StateJournal::state);
         this.hasRun = built.hasRun();
+        if (injected != null) {
+            OwnedState state = new OwnedState(this, confirmed, injected.type(), this.checkpoints);
+            if (newest != null) {
+                // Fail the start, rather than each call, if the state is unreadable.
+                state.decode(newest);
+            }
+            this.owned = state;
+            injected.bind(state);
+        }
         if (!(built.bean() instanceof Handover<?> handover)) {
             return false;
         }
@@ -161,7 +185,7 @@ public final class ChildState {
         return restored != null;
     }
 
-    private ConfirmedWrites openJournal(Function<byte @Nullable [], StateJournal> reader) throws InterruptedException {
+    private ConfirmedWrites openJournal(boolean read) throws InterruptedException {
         StateCopy opened = open();
         if (opened.discarded()) {
             this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
@@ -173,10 +197,105 @@ public final class ChildState {
                 && opened.lineage().origin() >= this.newOrigin);
         reportLoss();
         ConfirmedWrites confirmed = new ConfirmedWrites(this.claim.key(),
-                reader.apply((unwritten != null) ? unwritten : opened.bytes()), lane, this.owner,
+                journal(!read ? null : (unwritten != null) ? unwritten : opened.bytes()), lane, this.owner,
                 this.checkpoints.entities().saveTimeout(), this::abandon);
         this.writes = confirmed;
         return confirmed;
+    }
+
+    private StateJournal journal(byte @Nullable [] stored) {
+        StateRow opened = this.store.row();
+        TransactionalStore database = database();
+        this.row = opened;
+        return (opened != null && database != null)
+                ? new StateJournal(stored, database.keyRetention(), opened::isCompact) : new StateJournal(stored);
+    }
+
+    public ChildKey key() {
+        return this.claim.key();
+    }
+
+    String type() {
+        return this.type;
+    }
+
+    long epoch() {
+        return this.claim.epoch();
+    }
+
+    @Nullable OwnedState owned() {
+        return this.standingBy ? null : this.owned;
+    }
+
+    /** Return whether this is the active instance of a child with a {@code State}. */
+    public boolean isOwned() {
+        return owned() != null;
+    }
+
+    public @Nullable StateRow row() {
+        return this.row;
+    }
+
+    public @Nullable TransactionalStore database() {
+        return this.checkpoints.store().database();
+    }
+
+    Set<String> warnings() {
+        return this.checkpoints.warnings();
+    }
+
+    /**
+     * Return why the child's changes cannot be part of a database transaction, or null if
+     * they can.
+     */
+    @Nullable String transactionObstacle() {
+        TransactionalStore database = this.checkpoints.store().forType(this.type).database();
+        if (!isOwned() || this.row != null) {
+            return null;
+        }
+        if (database == null) {
+            return "the state is not stored in the application's database. Set processhub.durability.store to jdbc and keep the type durable, or make the change outside the transaction";
+        }
+        return database.isInstalled()
+                ? "the child started before the tables for transactions were found. Restart the child"
+                : TransactionalStore.NOT_INSTALLED;
+    }
+
+    /**
+     * Return why the child's calls cannot send or consume a hub's messages, or null if
+     * they can.
+     */
+    public @Nullable String messageObstacle(MessageOutbox outbox) {
+        if (isPersisted()) {
+            return "the fields of a Handover cannot be committed together with a message. Keep the state in a State instead";
+        }
+        if (outbox.database() != database()) {
+            return "the message belongs to another hub";
+        }
+        return (database() != null) ? transactionObstacle() : null;
+    }
+
+    /**
+     * Wait until no write is outstanding, before the application's transaction commits.
+     * @throws ChildStateException if this instance may no longer write
+     */
+    ConfirmedWrites awaitWritable() {
+        if (!this.owner.holdsClaim()) {
+            abandon("the instance lost its claim or lease during a transaction");
+        }
+        ConfirmedWrites used = stage((_) -> {
+        });
+        used.confirm();
+        return used;
+    }
+
+    /** Replace or cancel the alarm, and return the writer that confirms the change. */
+    public ConfirmedWrites setAlarm(@Nullable Instant time) {
+        return !isOwned() ? stage((journal) -> journal.setAlarm(time)) : UnitOfWork.within(this, (unit) -> {
+            unit.lock();
+            unit.transaction().setAlarm(time);
+            return Objects.requireNonNull(this.writes);
+        });
     }
 
     /**
@@ -349,6 +468,12 @@ public final class ChildState {
         if (used == null) {
             throw unsupported(Handover.class);
         }
+        if (UnitOfWork.isInSpringTransaction() && warnings().add(this.type)) {
+            log.warn(
+                    "Child {} called save within a Spring transaction, but the saved state is not part of that transaction and survives its rollback."
+                            + " Replace Handover with a State constructor parameter, which continues from the stored state. This is logged once per type.",
+                    key());
+        }
         byte[] bytes;
         try {
             bytes = write(used.bean(), state);
@@ -392,7 +517,7 @@ public final class ChildState {
      * Restart the child from its stored state. The restarted child gets a higher epoch,
      * so the store rejects any write from before the restart that is still in flight.
      */
-    private void abandon(String problem) {
+    void abandon(String problem) {
         this.owner.fence();
         if (this.abandoned.compareAndSet(false, true) && !this.refused) {
             String suppressed = unconfirmed.next(problem, System.nanoTime());
@@ -405,6 +530,10 @@ public final class ChildState {
     }
 
     public @Nullable Instant alarm() {
+        UnitOfWork unit = UnitOfWork.current();
+        if (unit != null && unit.child() == this && unit.transaction().alarm() != null) {
+            return unit.transaction().alarm().value();
+        }
         ConfirmedWrites used = this.writes;
         return (used != null && !this.standingBy) ? used.read(StateJournal::alarm) : null;
     }
@@ -478,7 +607,7 @@ public final class ChildState {
      */
     public void deleteUnread() throws InterruptedException {
         ConfirmedWrites loaded = this.writes;
-        ConfirmedWrites used = (loaded != null) ? loaded : openJournal((_) -> new StateJournal(null));
+        ConfirmedWrites used = (loaded != null) ? loaded : openJournal(false);
         delete();
         used.confirm();
     }
@@ -489,7 +618,8 @@ public final class ChildState {
      */
     public void removeIfEmpty() {
         ConfirmedWrites used = this.writes;
-        if (used != null && used.read(StateJournal::isEmpty) && !used.isPending()) {
+        if (used != null && used.read((journal) -> journal.isEmpty() && !(isOwned() && journal.holdsKeys()))
+                && !used.isPending()) {
             this.store.delete(this.claim.key(), this.claim.epoch()).handle((_, _) -> true).toCompletableFuture().join();
         }
     }
@@ -653,7 +783,8 @@ public final class ChildState {
                     this.claim.key());
         }
         used.change((_) -> this.sealed = true);
-        if (used.isPending()) {
+        OwnedState state = owned();
+        if (used.isPending() || used.lane().hasAttachments() || state != null && state.isLocked()) {
             // Force a restart from the stored state, because the next incarnation must
             // not start from an unconfirmed change.
             abandon("the child ended before the store responded");

@@ -1,11 +1,22 @@
 package io.processhub.internal.persistence;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.StateEnvelope.Receipt;
+import io.processhub.internal.runtime.StateRow;
+import io.processhub.internal.state.CallTransaction;
 import io.processhub.internal.state.CheckpointWriter;
 import io.processhub.internal.state.StateJournal;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +41,11 @@ public final class ConfirmedWrites {
     private final Duration timeout;
 
     private final Consumer<String> restart;
+
+    private volatile long flushedKeys;
+
+    /** How many of the journal's idempotency keys are known to be stored. */
+    private final AtomicLong storedKeys = new AtomicLong();
 
     /**
      * Create an instance.
@@ -70,8 +86,67 @@ public final class ConfirmedWrites {
         synchronized (this.lane) {
             byte[] bytes = change.apply(this.journal);
             if (bytes != null) {
+                this.lane.attach(this.journal.takeAttachments());
                 this.lane.put(bytes);
             }
+        }
+    }
+
+    /** Adopt changes that the application's transaction has committed. */
+    void committed(CallTransaction.Changes changes, long version, byte[] bytes) {
+        synchronized (this.lane) {
+            this.journal.applyWritten(changes);
+            this.storedKeys.set(this.journal.keyCount());
+            this.lane.committed(version, bytes);
+        }
+    }
+
+    /**
+     * A query for an idempotency key.
+     *
+     * @param storedKeys how many of the journal's keys were stored when the query began
+     */
+    public record KeyLookup(long storedKeys, CompletableFuture<@Nullable Receipt> result) {
+    }
+
+    /**
+     * Begin to look up a key. An earlier version stored it under its hash instead of its
+     * identity.
+     */
+    public KeyLookup lookUp(StateRow row, UUID hash, @Nullable UUID identity) {
+        return new KeyLookup(this.storedKeys.get(),
+                row.findKey((identity != null) ? List.of(identity, hash) : List.of(hash)));
+    }
+
+    /**
+     * Decide what to do with a call that has an idempotency key.
+     * @throws ChildStateException if the key cannot be looked up
+     */
+    public StateJournal.Admission admit(StateJournal.KeyedCall call, @Nullable StateRow row, Instant now) {
+        while (row != null) {
+            KeyLookup lookup = lookUp(row, call.hash(), call.receipt().identity());
+            Receipt stored = await(lookup);
+            synchronized (this.lane) {
+                if (this.journal.coversKeysAfter(lookup.storedKeys())) {
+                    return this.journal.admit(call, stored, now);
+                }
+                if (!call.transactional()) {
+                    this.journal.stageKeys();
+                }
+            }
+            // A key has left the journal before the query could see it.
+            confirm();
+        }
+        return read((current) -> current.admit(call, null, now));
+    }
+
+    private @Nullable Receipt await(KeyLookup lookup) {
+        try {
+            return lookup.result().join();
+        }
+        catch (CompletionException ex) {
+            throw new ChildStateException(this.key, "the idempotency key could not be looked up: "
+                    + FailureText.of(Objects.requireNonNullElse(ex.getCause(), ex)), ex);
         }
     }
 
@@ -87,6 +162,8 @@ public final class ConfirmedWrites {
         synchronized (this.lane) {
             byte[] bytes = this.journal.takeStaged();
             if (bytes != null) {
+                this.lane.attach(this.journal.takeAttachments());
+                this.flushedKeys = this.journal.keyCount();
                 this.lane.putForConfirmation(bytes);
             }
         }
@@ -98,10 +175,13 @@ public final class ConfirmedWrites {
      * is restarted
      */
     public void confirm() {
+        long before = this.flushedKeys;
         if (!isPending()) {
+            this.storedKeys.accumulateAndGet(before, Math::max);
             return;
         }
         flush();
+        long keys = this.flushedKeys;
         String problem = this.lane.awaitConfirmation(this.timeout);
         // Treat the write as unconfirmed if the lease has expired, because another member
         // may already have started the child without this write.
@@ -114,6 +194,7 @@ public final class ConfirmedWrites {
             throw new ChildStateException(this.key,
                     "the write was not confirmed, so it may or may not be stored: " + problem, null);
         }
+        this.storedKeys.accumulateAndGet(keys, Math::max);
     }
 
 }

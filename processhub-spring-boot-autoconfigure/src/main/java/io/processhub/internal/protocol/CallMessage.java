@@ -96,8 +96,16 @@ public sealed interface CallMessage extends Message {
      * if it threw none
      * @param exception a declared exception as JSON, or {@code null} for any other
      * failure
+     * @param notExecuted whether the method was certainly not invoked, even if the reason
+     * leaves that open
      */
-    record Failure(ChildCallException.Reason reason, String text, @Nullable String thrown, @Nullable String exception) {
+    record Failure(ChildCallException.Reason reason, String text, @Nullable String thrown, @Nullable String exception,
+            boolean notExecuted) {
+
+        public Failure(ChildCallException.Reason reason, String text, @Nullable String thrown,
+                @Nullable String exception) {
+            this(reason, text, thrown, exception, false);
+        }
 
         public Failure(ChildCallException.Reason reason, String text, @Nullable String thrown) {
             this(reason, text, thrown, null);

@@ -30,7 +30,12 @@ public sealed interface Message
      * members must not use until all other members support it (see
      * {@link MembershipView#protocol()}).
      */
-    int PROTOCOL = 2;
+    int PROTOCOL = 3;
+
+    /**
+     * The first protocol version with a table of idempotency keys, messages and watches.
+     */
+    int TRANSACTION_PROTOCOL = 3;
 
     /** The first protocol version with entities, alarms and idempotency keys. */
     int ENTITY_PROTOCOL = 2;

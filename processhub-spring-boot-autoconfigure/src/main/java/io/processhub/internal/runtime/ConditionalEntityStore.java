@@ -57,7 +57,18 @@ public interface ConditionalEntityStore extends EntityStore {
     record Insert(ChildKey key, Entry entry) implements Write {
     }
 
-    record Replace(ChildKey key, Expected expected, Entry entry) implements Write {
+    /**
+     * Replaces an entry.
+     *
+     * @param writtenAt the time of a change to the content, or 0 to leave the stored time
+     * unchanged
+     */
+    record Replace(ChildKey key, Expected expected, Entry entry, long writtenAt) implements Write {
+
+        public Replace(ChildKey key, Expected expected, Entry entry) {
+            this(key, expected, entry, 0);
+        }
+
     }
 
     record Delete(ChildKey key, Expected expected) implements Write {

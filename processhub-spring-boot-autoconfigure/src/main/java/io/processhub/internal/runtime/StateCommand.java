@@ -5,9 +5,7 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /** An idempotent operation on the state of one child. */
-public sealed interface StateCommand {
-
-    ChildKey key();
+public sealed interface StateCommand extends StateQueue.Command {
 
     /**
      * Return the state after this command: the same instance if nothing changes, or
@@ -15,11 +13,6 @@ public sealed interface StateCommand {
      * @param current the stored state, or {@code null} if there is none
      */
     @Nullable StoredState apply(@Nullable StoredState current);
-
-    /** Return the approximate serialized size in bytes. */
-    default int size() {
-        return 64;
-    }
 
     /**
      * Reads the state for a claim. From then on, writes under lower epochs are rejected.

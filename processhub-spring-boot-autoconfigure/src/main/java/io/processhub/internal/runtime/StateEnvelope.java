@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A state without an alarm or replies is stored unchanged, as in earlier versions.
  * Otherwise the bytes are: {@link #MAGIC}, the alarm time, {@link #evictedUpTo}, the
- * state, and the replies from oldest to newest. The identities of the replies follow at
- * the end, where earlier versions ignore them.
+ * state, and the replies from oldest to newest. The identities and argument hashes of the
+ * replies follow at the end, where earlier versions ignore them.
  */
 public final class StateEnvelope {
 
@@ -64,14 +65,24 @@ public final class StateEnvelope {
      * @param reply the encoded reply; null until the call has ended
      * @param identity identifies the key, the method and the user independently of class
      * names; null if an earlier version sent or stored the call
+     * @param arguments a hash of the arguments, or 0 if they are not compared
      */
-    public record Receipt(long sentAt, long receivedAt, byte @Nullable [] reply, @Nullable UUID identity) {
+    public record Receipt(long sentAt, long receivedAt, byte @Nullable [] reply, @Nullable UUID identity,
+            long arguments) {
+
+        public Receipt(long sentAt, long receivedAt, byte @Nullable [] reply, @Nullable UUID identity) {
+            this(sentAt, receivedAt, reply, identity, 0);
+        }
+
+        public Receipt withReply(byte @Nullable [] result) {
+            return new Receipt(this.sentAt, this.receivedAt, result, this.identity, this.arguments);
+        }
 
         public Receipt(long sentAt, long receivedAt, byte @Nullable [] reply) {
             this(sentAt, receivedAt, reply, null);
         }
 
-        int size() {
+        public int size() {
             return (this.reply != null) ? this.reply.length : 0;
         }
 
@@ -106,11 +117,30 @@ public final class StateEnvelope {
                             in.readBoolean() ? new UUID(in.readLong(), in.readLong()) : null));
                 }
             }
+            for (Map.Entry<UUID, Receipt> entry : envelope.receipts.entrySet()) {
+                Receipt receipt = entry.getValue();
+                if (in.available() > 0) {
+                    entry.setValue(new Receipt(receipt.sentAt(), receipt.receivedAt(), receipt.reply(),
+                            receipt.identity(), in.readLong()));
+                }
+            }
             return envelope;
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }
+    }
+
+    /** Return an envelope without receipts. */
+    public static StateEnvelope of(byte @Nullable [] state, @Nullable Instant alarm) {
+        StateEnvelope envelope = new StateEnvelope();
+        envelope.setState(state);
+        envelope.setAlarm(alarm);
+        return envelope;
+    }
+
+    public Map<UUID, Receipt> receipts() {
+        return Collections.unmodifiableMap(this.receipts);
     }
 
     /** Return the alarm time in stored bytes, without decoding the rest. */
@@ -135,7 +165,7 @@ public final class StateEnvelope {
                 ? all.slice(start, Math.clamp(all.getInt(start - Integer.BYTES), 0, stored.length - start)) : all;
     }
 
-    private static boolean hasMagic(byte[] bytes) {
+    public static boolean hasMagic(byte[] bytes) {
         return bytes.length >= MAGIC.length && Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
     }
 
@@ -189,6 +219,11 @@ public final class StateEnvelope {
                 out.writeLong(identity.getLeastSignificantBits());
             }
         }
+        if (this.receipts.values().stream().anyMatch((receipt) -> receipt.arguments() != 0)) {
+            for (Receipt receipt : this.receipts.values()) {
+                out.writeLong(receipt.arguments());
+            }
+        }
     }
 
     private static void write(DataOutputStream out, byte @Nullable [] bytes) throws IOException {
@@ -219,7 +254,7 @@ public final class StateEnvelope {
         return this.state;
     }
 
-    public void setState(byte[] state) {
+    public void setState(byte @Nullable [] state) {
         this.state = state;
     }
 

@@ -23,9 +23,10 @@ import org.jspecify.annotations.Nullable;
  * batch whose response is lost delays the next one only for a limited time. This class is
  * thread-safe and never blocks.
  *
+ * @param <C> the type of the commands
  * @param <R> the type of the responses
  */
-public final class StateQueue<R> {
+public final class StateQueue<C extends StateQueue.Command, R> {
 
     /**
      * The maximum size of a batch, so that one batch does not block its Hazelcast
@@ -41,9 +42,9 @@ public final class StateQueue<R> {
 
     private final Duration batchTimeout;
 
-    private final Function<List<StateCommand>, CompletionStage<Map<ChildKey, R>>> map;
+    private final Function<List<C>, CompletionStage<Map<ChildKey, R>>> map;
 
-    private final Queue<Call<R>> waiting = new ArrayDeque<>();
+    private final Queue<Call<C, R>> waiting = new ArrayDeque<>();
 
     private boolean busy;
 
@@ -53,20 +54,32 @@ public final class StateQueue<R> {
      * @param map executes commands, at most one per child, and returns the responses by
      * child
      */
-    public StateQueue(Duration batchTimeout, Function<List<StateCommand>, CompletionStage<Map<ChildKey, R>>> map) {
+    public StateQueue(Duration batchTimeout, Function<List<C>, CompletionStage<Map<ChildKey, R>>> map) {
         this.batchTimeout = batchTimeout;
         this.map = map;
     }
 
-    private record Call<R>(StateCommand command, CompletableFuture<@Nullable R> answer) {
+    /** A request that can share a batch with the requests for other keys. */
+    public interface Command {
+
+        ChildKey key();
+
+        /** Return the approximate serialized size in bytes. */
+        default int size() {
+            return 64;
+        }
+
+    }
+
+    private record Call<C, R>(C command, CompletableFuture<@Nullable R> answer) {
     }
 
     /**
      * Queue a command. The result is the state after it, or {@code null} if there is
      * none.
      */
-    public CompletableFuture<@Nullable R> send(StateCommand command) {
-        Call<R> call = new Call<>(command, new CompletableFuture<>());
+    public CompletableFuture<@Nullable R> send(C command) {
+        Call<C, R> call = new Call<>(command, new CompletableFuture<>());
         synchronized (this.waiting) {
             this.waiting.add(call);
             if (this.busy) {
@@ -79,7 +92,7 @@ public final class StateQueue<R> {
     }
 
     private void sendNext() {
-        Map<ChildKey, Call<R>> batch = next();
+        Map<ChildKey, Call<C, R>> batch = next();
         if (!batch.isEmpty()) {
             CompletableFuture<Void> turn = new CompletableFuture<>();
             turn.completeOnTimeout(null, this.batchTimeout.toNanos(), TimeUnit.NANOSECONDS).thenRun(this::sendNext);
@@ -87,11 +100,11 @@ public final class StateQueue<R> {
         }
     }
 
-    private Map<ChildKey, Call<R>> next() {
-        Map<ChildKey, Call<R>> batch = new LinkedHashMap<>();
+    private Map<ChildKey, Call<C, R>> next() {
+        Map<ChildKey, Call<C, R>> batch = new LinkedHashMap<>();
         int bytes = 0;
         synchronized (this.waiting) {
-            Call<R> call = this.waiting.peek();
+            Call<C, R> call = this.waiting.peek();
             while (call != null && bytes < MAX_BATCH_BYTES && batch.size() < MAX_COMMANDS
                     && !batch.containsKey(call.command().key())) {
                 batch.put(call.command().key(), this.waiting.remove());
@@ -107,8 +120,8 @@ public final class StateQueue<R> {
      * Send a batch. If it fails, except by timeout, retry each command separately, so
      * that one unreadable state does not affect the other children.
      */
-    private CompletionStage<?> send(Collection<Call<R>> calls) {
-        List<StateCommand> commands = calls.stream().map(Call::command).toList();
+    private CompletionStage<?> send(Collection<Call<C, R>> calls) {
+        List<C> commands = calls.stream().map(Call::command).toList();
         return this.map.apply(commands).whenComplete((states, failure) -> {
             if (failure == null) {
                 calls.forEach((call) -> call.answer().complete(states.get(call.command().key())));

@@ -79,6 +79,48 @@ public interface StateStore {
     }
 
     /**
+     * Confirm a state together with other rows. Only a store with a {@link #row()}
+     * retains those.
+     */
+    default CompletionStage<Stamp> confirm(StateClaim claim, long version, byte[] bytes, Attachments attachments) {
+        return confirm(claim, version, bytes);
+    }
+
+    /**
+     * Return the store for one instance of a child. Call this on the result of
+     * {@link #forType}.
+     * @param owned whether the child has a {@link io.processhub.State}
+     */
+    default StateStore forChild(ChildKey key, boolean owned) {
+        return this;
+    }
+
+    /**
+     * Return the row that the result of {@link #forChild} has opened, if it supports
+     * transactions.
+     */
+    default @Nullable StateRow row() {
+        return null;
+    }
+
+    /**
+     * Return the database of this store, or {@code null} if it cannot support
+     * transactions.
+     */
+    default @Nullable TransactionalStore database() {
+        return null;
+    }
+
+    /** Record the lowest protocol version of the current members. */
+    default void protocolChanged(int protocol) {
+    }
+
+    /** Delete everything that is stored for a stopped child. */
+    default CompletionStage<?> deleteStopped(StateClaim last) {
+        return delete(last.key(), last.epoch());
+    }
+
+    /**
      * Read a state for display, without opening it for a claim. This method blocks.
      * @return the state, or {@code null} if there is none
      */

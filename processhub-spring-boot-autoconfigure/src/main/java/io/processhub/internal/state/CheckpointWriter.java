@@ -1,6 +1,8 @@
 package io.processhub.internal.state;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 import io.processhub.StateLostEvent;
+import io.processhub.internal.runtime.Attachments;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.LogText;
@@ -79,6 +82,18 @@ public final class CheckpointWriter {
     private long confirmed;
 
     private volatile @Nullable Throwable lastFailure;
+
+    /** What has to be committed with {@link #newest}. */
+    private final List<Attachments> attached = new ArrayList<>(0);
+
+    /**
+     * A write with attachments whose outcome is unknown. It is repeated under the same
+     * version, so that the store applies its attachments at most once.
+     */
+    private @Nullable Attempt inDoubt;
+
+    private record Attempt(long version, byte[] state, Attachments attachments, long confirms) {
+    }
 
     CheckpointWriter(StateClaim claim, StateStore store, Checkpoints checkpoints) {
         this.claim = claim;
@@ -186,6 +201,29 @@ public final class CheckpointWriter {
         if (isOpen()) {
             this.onSuperseded.accept(epoch);
         }
+    }
+
+    /** Commit other rows with the state that is queued next, under the same lock. */
+    public synchronized void attach(Attachments attachments) {
+        if (!attachments.isEmpty()) {
+            this.attached.add(attachments);
+        }
+    }
+
+    /**
+     * Return the version for a write in the application's transaction. No other write may
+     * be queued until that ends.
+     */
+    public synchronized long reserveVersion() {
+        return ++this.version;
+    }
+
+    /** Record that the application's transaction has committed a write. */
+    public synchronized void committed(long reserved, byte[] state) {
+        this.written = state;
+        this.writtenVersion = reserved;
+        this.checkpoints.taken();
+        this.checkpoints.written(this.claim.key());
     }
 
     /** Queue a checkpoint, replacing any that has not been written yet. */
@@ -326,29 +364,35 @@ public final class CheckpointWriter {
     }
 
     private CompletionStage<?> send() {
-        byte[] state;
-        long attempt;
-        long confirms;
+        Attempt attempt;
         StateClaim writer;
         synchronized (this) {
             writer = this.claim.with(this.lineage);
-            state = Objects.requireNonNull(this.newest);
-            attempt = ++this.version;
-            confirms = hasUnconfirmed() ? this.sequence : 0;
+            if (this.inDoubt != null) {
+                attempt = this.inDoubt;
+            }
+            else {
+                attempt = new Attempt(++this.version, Objects.requireNonNull(this.newest),
+                        Attachments.combine(this.attached), hasUnconfirmed() ? this.sequence : 0);
+                this.attached.clear();
+                this.inDoubt = attempt.attachments().isEmpty() ? null : attempt;
+            }
         }
-        return submit(writer, attempt, state, confirms > 0).handle((stamp, failure) -> {
+        return submit(writer, attempt).handle((stamp, failure) -> {
             this.lastFailure = failure;
             if (failure != null) {
                 this.checkpoints.failed(this.claim, failure);
             }
-            onResponse(stamp, attempt, state, confirms);
+            onResponse(stamp, attempt.version(), attempt.state(), attempt.confirms());
             return attempt;
         });
     }
 
-    private CompletionStage<StateStore.Stamp> submit(StateClaim writer, long attempt, byte[] state, boolean confirm) {
+    private CompletionStage<StateStore.Stamp> submit(StateClaim writer, Attempt attempt) {
         try {
-            return confirm ? this.store.confirm(writer, attempt, state) : this.store.save(writer, attempt, state);
+            return (attempt.confirms() > 0 || !attempt.attachments().isEmpty())
+                    ? this.store.confirm(writer, attempt.version(), attempt.state(), attempt.attachments())
+                    : this.store.save(writer, attempt.version(), attempt.state());
         }
         catch (RuntimeException ex) {
             return CompletableFuture.failedFuture(ex);
@@ -372,13 +416,14 @@ public final class CheckpointWriter {
         }
         else if (stamp.epoch() == this.claim.epoch() && stamp.version() == attempt) {
             this.uncertain = false;
+            this.inDoubt = null;
             this.written = state;
             this.writtenVersion = attempt;
             this.confirmed = Math.max(this.confirmed, confirms);
             this.newest = (this.newest == state) ? null : this.newest;
-            this.checkpoints.written();
+            this.checkpoints.written(this.claim.key());
         }
-        else if (stamp.epoch() == this.claim.epoch() && stamp.version() > attempt) {
+        else if (stamp.epoch() == this.claim.epoch() && stamp.version() > attempt && this.inDoubt == null) {
             this.version = stamp.version();
         }
         else {
@@ -497,6 +542,11 @@ public final class CheckpointWriter {
             TimeUnit.NANOSECONDS.timedWait(this, left);
             left = end - System.nanoTime();
         }
+    }
+
+    /** Return whether a write with attachments is outstanding. */
+    public synchronized boolean hasAttachments() {
+        return this.inDoubt != null || !this.attached.isEmpty();
     }
 
     /** Return whether all checkpoints are stored and no write is in flight. */

@@ -2,6 +2,7 @@ package io.processhub.internal.state;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
@@ -57,6 +58,11 @@ public final class Checkpoints {
     private final LogRateLimiter lossWarnings = new LogRateLimiter();
 
     private final Consumer<StateLostEvent> losses;
+
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+
+    private volatile Consumer<ChildKey> writeListener = (_) -> {
+    };
 
     public Checkpoints(StateSettings settings) {
         this(settings, (_) -> {
@@ -157,11 +163,24 @@ public final class Checkpoints {
         }
     }
 
+    /** Return the subjects of the warnings that are logged only once. */
+    public Set<String> warnings() {
+        return this.warnings;
+    }
+
     void taken() {
         this.taken.increment();
     }
 
-    void written() {
+    /**
+     * Set the listener for stored changes. It is called under a lock, and must not block.
+     */
+    public void onWritten(Consumer<ChildKey> listener) {
+        this.writeListener = listener;
+    }
+
+    void written(ChildKey key) {
+        this.writeListener.accept(key);
         this.written.increment();
     }
 

@@ -14,10 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.StateCommand;
 import io.processhub.internal.runtime.StateQueue;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * failed form separate batches, so that a locked or rejected row delays other children
  * only once. Thread-safe; never blocks.
  */
-final class DurableWriteQueue {
+final class DurableWriteQueue<C extends StateQueue.Command, R> {
 
     /** The maximum time for which a batch waits for the previous one to finish. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
@@ -34,26 +32,26 @@ final class DurableWriteQueue {
 
     private final Set<ChildKey> failed = ConcurrentHashMap.newKeySet();
 
-    private final StateQueue<StoredState> regular;
+    private final StateQueue<C, R> regular;
 
-    private final StateQueue<StoredState> retries;
+    private final StateQueue<C, R> retries;
 
     /**
      * Create an empty queue.
      * @param store executes a batch, blocking until it is committed
      */
-    DurableWriteQueue(Function<List<StateCommand>, Map<ChildKey, StoredState>> store) {
+    DurableWriteQueue(Function<List<C>, Map<ChildKey, R>> store) {
         Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
                 Threads.virtual("processhub-store"));
-        Function<List<StateCommand>, CompletionStage<Map<ChildKey, StoredState>>> send = (batch) -> CompletableFuture
+        Function<List<C>, CompletionStage<Map<ChildKey, R>>> send = (batch) -> CompletableFuture
             .supplyAsync(() -> store.apply(batch), threads);
         this.regular = new StateQueue<>(MAX_WAIT, send);
         this.retries = new StateQueue<>(MAX_WAIT, send);
     }
 
     /** Queue a command. The result is the state after it, if there is one. */
-    CompletableFuture<@Nullable StoredState> send(StateCommand command) {
-        StateQueue<StoredState> queue = this.failed.remove(command.key()) ? this.retries : this.regular;
+    CompletableFuture<@Nullable R> send(C command) {
+        StateQueue<C, R> queue = this.failed.remove(command.key()) ? this.retries : this.regular;
         return queue.send(command).whenComplete((_, failure) -> {
             if (failure != null) {
                 // Children that never write again would otherwise stay in the set.

@@ -11,6 +11,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.StateSerializer;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.StateVersions;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import org.jspecify.annotations.Nullable;
@@ -116,6 +117,12 @@ public final class StateCodec {
     }
 
     private byte[] serialize(ChildKey key, Object state, Type type) {
+        if (!(this.serializer instanceof JsonStateSerializer) && StateVersions.of(type).isDeclared()) {
+            throw new ChildStateException(key,
+                    "@StateVersion is not supported with a custom StateSerializer. Remove the annotation from "
+                            + type.getTypeName() + ", and handle versions in the serializer.",
+                    null);
+        }
         try {
             return this.serializer.serialize(state, type);
         }
@@ -130,6 +137,15 @@ public final class StateCodec {
      * @throws ChildStateException if the bytes cannot be read as the given type
      */
     public Object read(ChildKey key, byte[] bytes, Type type) {
+        return read(key, bytes, type, false);
+    }
+
+    /**
+     * Deserialize a state.
+     * @param strict whether to reject a state whose next write would drop stored fields
+     * @throws ChildStateException if the bytes cannot be read as the given type
+     */
+    public Object read(ChildKey key, byte[] bytes, Type type, boolean strict) {
         try {
             if (!(this.serializer instanceof JsonStateSerializer json)) {
                 return this.serializer.deserialize(bytes, type);
@@ -138,6 +154,10 @@ public final class StateCodec {
             Object state = json.deserialize(bytes, type,
                     (owner, name) -> unknown.computeIfAbsent(owner, (_) -> new TreeSet<>()).add(name));
             unknown.forEach((owner, names) -> {
+                if (strict) {
+                    throw new IllegalStateException("The state has the fields " + names + ", which " + owner.getName()
+                            + " does not have. Deploy a version that has them, or rename or remove them in a @StateVersion migration");
+                }
                 if (this.warned.add(owner)) {
                     log.warn("The stored state of child {} has the fields {}, which {} does not have. Their values are"
                             + " lost when the child next saves its state. If a field was renamed, add @JsonAlias with"

@@ -1,13 +1,19 @@
 package io.processhub.internal.state;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
+import io.processhub.internal.runtime.Attachments;
+import io.processhub.internal.runtime.MessageChange;
 import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.runtime.StateEnvelope.Receipt;
 import org.jspecify.annotations.Nullable;
@@ -67,16 +73,53 @@ public final class StateJournal {
      */
     private boolean unwrittenReceipts;
 
+    private Receipts receipts;
+
+    private final BooleanSupplier compact;
+
+    private List<MessageChange> messages = List.of();
+
+    /** Create a journal for a store that keeps idempotency keys within the state. */
     public StateJournal(byte @Nullable [] stored) {
+        this(stored, null, () -> false);
+    }
+
+    /**
+     * Create a journal.
+     * @param keyRetention how long the table of idempotency keys retains one, or
+     * {@code null} if there is no table
+     * @param compact whether the keys may be left out of the written state
+     */
+    public StateJournal(byte @Nullable [] stored, @Nullable Duration keyRetention, BooleanSupplier compact) {
         this.envelope = StateEnvelope.decode(stored);
+        this.receipts = new Receipts(this.envelope, keyRetention);
+        this.compact = compact;
         this.baseline = state();
+    }
+
+    /**
+     * A call with an idempotency key.
+     *
+     * @param receipt what to store for the call, without a reply
+     * @param retry whether the hub has sent the call before
+     * @param transactional whether a {@link CallTransaction} stores the key
+     */
+    public record KeyedCall(UUID hash, Receipt receipt, boolean retry, boolean transactional) {
+    }
+
+    /** One atomic write. */
+    public record Write(byte[] bytes, Attachments attachments) {
     }
 
     /** What to do with a call that has an idempotency key. */
     public sealed interface Admission {
 
         /** Execute the call, then pass this value to {@link StateJournal#finish}. */
-        record Execute(UUID key, long changesBefore) implements Admission {
+        record Execute(UUID key, long changesBefore, Receipt receipt) implements Admission {
+        }
+
+        /** The key has been used with other arguments. */
+        record Conflict() implements Admission {
         }
 
         /**
@@ -172,9 +215,81 @@ public final class StateJournal {
         stage();
     }
 
-    private void setState(byte[] state) {
+    /** Stage what a {@link CallTransaction} commits. */
+    public void apply(CallTransaction.Changes committed) {
+        if (committed.state() != null) {
+            setState(committed.state().value());
+        }
+        if (committed.alarm() != null) {
+            setAlarm(committed.alarm().value());
+        }
+        CallTransaction.KeyChange key = committed.key();
+        if (key != null && key.removed()) {
+            this.receipts.remove(key.id(), key.receipt());
+        }
+        else if (key != null) {
+            this.receipts.put(key.id(), key.receipt());
+        }
+        this.messages = Stream.concat(this.messages.stream(), committed.messages().stream()).toList();
+        stage();
+    }
+
+    /**
+     * Return the write for changes that may still be rolled back, without applying them.
+     */
+    public Write preview(CallTransaction.Changes tentative) {
+        StateJournal copy = new StateJournal(content(), null, this.compact);
+        copy.receipts = this.receipts.copy(copy.envelope);
+        copy.apply(tentative);
+        return new Write(copy.encode(), copy.takeAttachments());
+    }
+
+    /** Apply changes whose {@link #preview} has been committed. */
+    public void applyWritten(CallTransaction.Changes committed) {
+        apply(committed);
+        takeAttachments();
+        this.staged = false;
+    }
+
+    /** Return what must be committed with the bytes that were returned last. */
+    public Attachments takeAttachments() {
+        Attachments taken = new Attachments(this.receipts.takeUnwritten(), this.messages,
+                this.deleted && this.receipts.hasTable());
+        this.messages = List.of();
+        return taken;
+    }
+
+    /** Return a number that increases whenever the state changes. */
+    public long revision() {
+        return this.lastStateChange;
+    }
+
+    /** Return how many idempotency keys have been recorded. */
+    public long keyCount() {
+        return this.receipts.added();
+    }
+
+    /**
+     * Return whether a lookup in the table is conclusive if the given number of keys were
+     * stored when it began.
+     */
+    public boolean coversKeysAfter(long count) {
+        return this.receipts.retainsAllAfter(count);
+    }
+
+    /** Require a confirmed write of the keys of calls that have saved nothing. */
+    public void stageKeys() {
+        this.staged = true;
+    }
+
+    /** Return whether idempotency keys would be lost if the entry were removed. */
+    public boolean holdsKeys() {
+        return !this.compact.getAsBoolean() && !this.envelope.receipts().isEmpty();
+    }
+
+    private void setState(byte @Nullable [] state) {
         if (!this.cutShort.isEmpty() && !Arrays.equals(state, state())) {
-            this.cutShort.forEach(this.envelope::putReceipt);
+            this.cutShort.forEach(this.receipts::put);
             this.cutShort.clear();
         }
         this.envelope.setState(state);
@@ -241,36 +356,55 @@ public final class StateJournal {
 
     private byte[] encode() {
         this.unwrittenReceipts = false;
-        return this.envelope.encode();
+        return content();
+    }
+
+    private byte[] content() {
+        return (this.compact.getAsBoolean() ? StateEnvelope.of(state(), alarm()) : this.envelope).encode();
     }
 
     /**
      * Decide what to do with a call that has an idempotency key.
-     * @param sentAt when the caller first sent it, by the caller's clock
-     * @param retry whether the hub has sent it before
+     * @param stored what the table of keys has for the call
      */
-    public Admission admit(UUID hash, @Nullable UUID identity, long sentAt, boolean retry, Instant now) {
-        UUID key = this.envelope.keyOf(hash, identity);
+    public Admission admit(KeyedCall call, @Nullable Receipt stored, Instant now) {
+        Receipt begun = call.receipt();
+        UUID key = this.envelope.keyOf(call.hash(), begun.identity());
         if (this.running.contains(key)) {
             return new Admission.InProgress();
         }
-        Receipt receipt = this.envelope.receipt(key);
+        Receipt recent = this.receipts.find(key, now);
+        Receipt receipt = (recent != null) ? recent : stored;
+        if (receipt != null && receipt.arguments() != 0 && begun.arguments() != 0
+                && receipt.arguments() != begun.arguments()) {
+            return new Admission.Conflict();
+        }
         if (receipt != null && receipt.reply() != null) {
-            // Require a confirmed write before repeating the reply. The child's previous
-            // member may have crashed before its own write was confirmed.
-            this.staged = true;
+            // Require a confirmed write before repeating the reply, unless the key can
+            // only have come from a commit.
+            // The child's previous member may have crashed before its own write was
+            // confirmed.
+            this.staged |= !(call.transactional() && this.receipts.hasTable());
             return new Admission.Replay(receipt.reply());
         }
-        if (receipt != null || retry && this.envelope.mayHaveEvicted(sentAt)) {
+        if (receipt != null
+                || call.retry() && !this.compact.getAsBoolean() && this.envelope.mayHaveEvicted(begun.sentAt())) {
             return new Admission.Unknown();
         }
-        // Record the key before the call executes. A write during the call may store the
-        // call's changes, and must then also store the key, so that a retry does not
-        // repeat them.
-        this.envelope.putReceipt(key, new Receipt(sentAt, now.toEpochMilli(), null, identity));
+        if (!call.transactional()) {
+            // A write during the call may store the call's changes, and must then also
+            // store
+            // the key, so that a retry does not repeat them.
+            this.receipts.put(key, begun);
+        }
         this.running.add(key);
         this.cutShort.remove(key);
-        return new Admission.Execute(key, this.changes);
+        return new Admission.Execute(key, this.changes, begun);
+    }
+
+    /** Record that a transactional call has ended. */
+    public void release(Admission.Execute call) {
+        this.running.remove(call.key());
     }
 
     /**
@@ -287,13 +421,15 @@ public final class StateJournal {
         Receipt begun = this.envelope.receipt(call.key());
         boolean changed = this.changes > call.changesBefore();
         if (begun == null || repeatable && !changed) {
-            this.envelope.removeReceipt(call.key());
+            if (begun != null) {
+                this.receipts.remove(call.key(), begun);
+            }
             if (begun != null && reply == null) {
                 this.cutShort.put(call.key(), begun);
             }
             return null;
         }
-        this.envelope.putReceipt(call.key(), new Receipt(begun.sentAt(), begun.receivedAt(), reply, begun.identity()));
+        this.receipts.put(call.key(), begun.withReply(reply));
         this.unwrittenReceipts = true;
         this.staged |= this.lastStaged > call.changesBefore();
         // If the call only saved a checkpoint, write again, because that checkpoint

@@ -11,9 +11,10 @@ import io.processhub.internal.runtime.StateStore;
  * @param maxStateSize the maximum size of one state in bytes, from 1 byte to 1 GB
  * @param handover the settings for handing over state when a child moves
  * @param entities the settings for entities, alarms and confirmed writes
+ * @param messages the limits of stored messages
  */
 public record StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover,
-        EntitySettings entities) {
+        EntitySettings entities, MessageSettings messages) {
 
     /** The default for {@code maxStateSize}: 1 MB. */
     public static final int DEFAULT_MAX_STATE_SIZE = 1 << 20;
@@ -27,7 +28,7 @@ public record StateSettings(StateStore store, StateSerializer serializer, int ma
     }
 
     public StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover) {
-        this(store, serializer, maxStateSize, handover, EntitySettings.DEFAULT);
+        this(store, serializer, maxStateSize, handover, EntitySettings.DEFAULT, MessageSettings.DEFAULT);
     }
 
 }

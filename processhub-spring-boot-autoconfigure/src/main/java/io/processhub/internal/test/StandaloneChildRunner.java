@@ -55,6 +55,7 @@ import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.HandoverType;
+import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.SingleStateStore;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.state.StateSettings;
@@ -234,15 +235,16 @@ public final class StandaloneChildRunner {
         this.bytes = new StateCodec(serializer, StateSettings.DEFAULT_MAX_STATE_SIZE);
         this.states = new SingleStateStore((state != null) ? new StoredState(isEntity() ? EntityKeys.START_ID : START,
                 0, 1, this.bytes.writeUnverified(this.key, state, this.handover.state())) : null);
-        Checkpoints checkpoints = new Checkpoints(
-                new StateSettings(this.states, serializer, StateSettings.DEFAULT_MAX_STATE_SIZE,
-                        HandoverSettings.DEFAULT, new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout())));
+        Checkpoints checkpoints = new Checkpoints(new StateSettings(this.states, serializer,
+                StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT,
+                new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout()), MessageSettings.DEFAULT));
         ChildTypes types = new OneType(bean, argsType(bean.type(), spec.args()), new ArgsJson(this.json));
         this.host = new ChildHost("test", types, lease, checkpoints, this::onReturned, ChildObserver.NONE, (_, _) -> {
         }, (_) -> {
         }, (_) -> {
         }, new Roles(), new ShutdownFlag(), new ExecutionMonitor(ExecutionSettings.DEFAULT),
-                new ChildTimers(checkpoints.entities()), () -> true);
+                new ChildTimers(checkpoints.entities()), () -> true, (_) -> {
+                });
         this.spec = spec.args(types.encode(spec));
         this.claim = new Claim(MEMBER, isEntity() ? 0 : 1, role, Claim.State.STARTING, 1, null);
         this.run = isEntity() ? null : new Run(this.claim);

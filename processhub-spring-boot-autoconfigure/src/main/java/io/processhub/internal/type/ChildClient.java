@@ -27,6 +27,7 @@ import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildPausedException;
 import io.processhub.HubNotRunningException;
+import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.ValueJson;
 import org.jspecify.annotations.Nullable;
@@ -274,6 +275,7 @@ public final class ChildClient implements InvocationHandler {
 
     private static boolean isNotSupported(Throwable failure) {
         return failure instanceof ChildCallException call && call.reason() == ChildCallException.Reason.NOT_SUPPORTED
+                && !(call instanceof IdempotencyConflictException)
                 || failure instanceof CompletionException && failure.getCause() != null
                         && isNotSupported(failure.getCause());
     }
@@ -315,8 +317,9 @@ public final class ChildClient implements InvocationHandler {
         catch (ExecutionException ex) {
             throw switch (ex.getCause()) {
                 case ChildPausedException paused -> new ChildPausedException(paused.key());
-                case ChildCallException call ->
-                    new ChildCallException(call.key(), call.reason(), String.valueOf(call.getMessage()), call.thrown());
+                case IdempotencyConflictException conflict -> new IdempotencyConflictException(conflict.key());
+case ChildCallException call ->
+                    new ChildCallException(call.key(), call.reason(), String.valueOf(call.getMessage()), call.thrown(), call.wasNotExecuted(), call.isRetrySafe());
                 case HubNotRunningException closed -> closed;
                 case Throwable declared when target.exceptions().stream().anyMatch((type) -> type.isInstance(declared)) ->
  declared.fillInStackTrace();

@@ -39,6 +39,9 @@ public final class ChildMethods {
     /** The method ID of the call that deletes an entity. */
     public static final String DELETE = "#delete";
 
+    /** The method ID of the call that makes a child read its stored messages. */
+    public static final String DELIVER = "#deliver";
+
     private static final PerTypeCache<ChildMethods> KNOWN = new PerTypeCache<>(ChildMethods::new);
 
     private final ResolvableType type;
@@ -114,7 +117,7 @@ public final class ChildMethods {
      * Return a method's parameter types, with type variables replaced by the type
      * arguments of {@code owner}.
      */
-    static Type[] parameters(Method method, ResolvableType owner) {
+    public static Type[] parameters(Method method, ResolvableType owner) {
         return Arrays.stream(method.getGenericParameterTypes())
             .map((parameter) -> DeclaredTypes.of(parameter, owner))
             .toArray(Type[]::new);
@@ -131,7 +134,7 @@ public final class ChildMethods {
     }
 
     /** Return the ID that identifies a method in messages between members. */
-    static String id(Class<?> api, Method method) {
+    public static String id(Class<?> api, Method method) {
         return api.getName() + '#' + method.getName()
                 + Arrays.stream(method.getParameterTypes())
                     .map(Class::getName)
@@ -180,6 +183,32 @@ public final class ChildMethods {
         return overloaded
                 ? method.getName() + Arrays.stream(method.getParameterTypes()).map(Class::getSimpleName).toList()
                 : method.getName();
+    }
+
+    /**
+     * Return the method that a stored message names, even if its interface has since been
+     * renamed or moved.
+     */
+    public @Nullable Target findStored(String id) {
+        Target exact = find(id);
+        return (exact != null) ? exact
+                : this.targets.entrySet()
+                    .stream()
+                    .filter((target) -> unqualified(target.getKey()).equals(unqualified(id)))
+                    .map(Map.Entry::getValue)
+                    .findFirst()
+                    .orElse(null);
+    }
+
+    private static String unqualified(String id) {
+        return id.substring(id.indexOf('#') + 1).replaceAll("[^(,]*[.$]", "");
+    }
+
+    /** Return whether a method returns a future or a reactive type. */
+    public static boolean isAsync(Method method) {
+        Class<?> type = method.getReturnType();
+        return Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type)
+                || ReactiveReturnAdapter.isKnown(type);
     }
 
     /** Describe why no method has the given ID. */

@@ -1,6 +1,7 @@
 package io.processhub.internal.type;
 
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
@@ -34,9 +36,11 @@ import org.springframework.core.ResolvableType;
  * @param beans the bean factory that defines the bean
  * @param annotation the bean's annotation
  * @param idleTimeout the idle timeout of an entity type, otherwise null
+ * @param stateType the value type of the bean's {@code State}, or null if it has none
  */
 record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
-        ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout) {
+        ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
+        @Nullable Type stateType) {
 
     /**
      * Validate a bean definition and create its child type.
@@ -74,7 +78,13 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         }
         ResolvableType declared = declared(beanName, type, beans);
         return new ChildType(name, beanName, type, declared, argsTypeOf(declared), beans, annotation,
-                idleTimeout(annotation, type, beans));
+                idleTimeout(annotation, type, beans), stateType(beanName, type, beans));
+    }
+
+    static @Nullable Type stateType(String beanName, Class<?> type, ConfigurableListableBeanFactory beans) {
+        return InjectedState.declaredBy(declared(beanName, type, beans),
+                (beans.getMergedBeanDefinition(beanName) instanceof RootBeanDefinition root)
+                        ? root.getResolvedFactoryMethod() : null);
     }
 
     private static boolean isCallable(Class<?> type) {
@@ -164,7 +174,7 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
     }
 
     boolean hasState() {
-        return Handover.class.isAssignableFrom(this.type) || hasAlarms();
+        return Handover.class.isAssignableFrom(this.type) || hasAlarms() || this.stateType != null;
     }
 
     boolean hasAlarms() {

@@ -4,6 +4,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 import io.processhub.Handover;
 import io.processhub.HubProcess;
@@ -37,6 +38,7 @@ final class ChildTypeHints implements BeanRegistrationAotProcessor {
 
     private static void add(ResolvableType type, RuntimeHints hints) {
         addJson(hints, DeclaredTypes.of(ChildType.argsTypeOf(type)));
+        Optional.ofNullable(InjectedState.declaredBy(type, null)).ifPresent((state) -> addJson(hints, state));
         List.of(Handover.class, MessageReceiver.class)
             .forEach((contract) -> addJson(hints, DeclaredTypes.of(type.as(contract).getGeneric(0))));
         DeclaredTypes.interfaces(type.toClass())

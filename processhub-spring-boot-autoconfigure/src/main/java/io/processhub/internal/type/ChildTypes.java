@@ -1,5 +1,6 @@
 package io.processhub.internal.type;
 
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 
@@ -93,6 +94,22 @@ public interface ChildTypes {
         return true;
     }
 
+    /**
+     * Return the value type of a type's {@link io.processhub.State}, or null if it is not
+     * known to have one.
+     */
+    default @Nullable Type stateType(String type) {
+        return null;
+    }
+
+    /**
+     * Return the declared type of a child type's beans, or null if this member does not
+     * know it.
+     */
+    default @Nullable ResolvableType beanType(String type) {
+        return null;
+    }
+
     /** Return the entity types that implement an interface. */
     default List<String> entityTypes(Class<?> api) {
         return List.of();
@@ -132,6 +149,11 @@ public interface ChildTypes {
         }
 
         @Nullable Object args();
+
+        /** Return the state that was injected into the bean, if it has one. */
+        default @Nullable InjectedState state() {
+            return null;
+        }
 
         /**
          * Connect the {@link ChildContext} that was injected into the bean to the child,

@@ -1,5 +1,6 @@
 package io.processhub.internal.type;
 
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -9,7 +10,9 @@ import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
+import io.processhub.ReceivedMessage;
 import io.processhub.Role;
+import io.processhub.State;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,8 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
 
     private final ChildSpec spec;
 
+    private final @Nullable InjectedState state;
+
     private final @Nullable Object args;
 
     private volatile @Nullable ChildContext<@Nullable Object> begun;
@@ -30,8 +35,18 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
      * @param args the deserialized arguments
      */
     public EarlyContext(ChildSpec spec, @Nullable Object args) {
+        this(spec, args, null);
+    }
+
+    /** Create the context of a child that may have a {@link State} of the given type. */
+    public EarlyContext(ChildSpec spec, @Nullable Object args, @Nullable Type stateType) {
+        this.state = (stateType != null) ? new InjectedState(spec.key(), stateType) : null;
         this.spec = spec;
         this.args = args;
+    }
+
+    public @Nullable InjectedState state() {
+        return this.state;
     }
 
     /** Delegate to the context of the running child from now on. */
@@ -122,6 +137,11 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
     @Override
     public Optional<Instant> alarm() {
         return begun().alarm();
+    }
+
+    @Override
+    public Optional<ReceivedMessage> message() {
+        return begun().message();
     }
 
 }

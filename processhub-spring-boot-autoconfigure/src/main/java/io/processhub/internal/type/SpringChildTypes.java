@@ -1,6 +1,8 @@
 package io.processhub.internal.type;
 
+import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,6 +15,7 @@ import io.processhub.ChildSpec;
 import io.processhub.ChildSpecCustomizer;
 import io.processhub.HubProcess;
 import io.processhub.Json;
+import io.processhub.State;
 import io.processhub.StateSerializer;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.ValueJson;
@@ -96,6 +99,7 @@ public final class SpringChildTypes
         this.customizers = beans.getBeanProvider(ChildSpecCustomizer.class);
         beans.registerResolvableDependency(ChildContext.class,
                 (ObjectFactory<ChildContext<?>>) SpringChildTypes::building);
+        beans.registerResolvableDependency(State.class, (ObjectFactory<State<?>>) SpringChildTypes::buildingState);
         this.args = new ArgsJson(
                 ValueJson.of(BeanFactoryAnnotationUtils.qualifiedBeansOfType(beans, JacksonModule.class, JSON).values())
                     .withMaxSize(maxMessageSize));
@@ -155,6 +159,25 @@ public final class SpringChildTypes
         }
     }
 
+    /**
+     * Return whether any child type of an application has a {@link State}, without
+     * creating a bean.
+     */
+    public static boolean usesState(ConfigurableListableBeanFactory beans) {
+        List<@Nullable Type> states = new ArrayList<>();
+        annotated(beans, (name, _, type) -> states.add(ChildType.stateType(name, type, beans)));
+        return states.stream().anyMatch(Objects::nonNull);
+    }
+
+    private static State<?> buildingState() {
+        State<?> state = BUILDING.isBound() ? BUILDING.get().state() : null;
+        if (state == null) {
+            throw new NoSuchBeanDefinitionException(State.class,
+                    "it must be a parameter of the constructor or bean method of a @HubProcess bean");
+        }
+        return state;
+    }
+
     private static ChildContext<?> building() {
         if (!BUILDING.isBound()) {
             throw new NoSuchBeanDefinitionException(ChildContext.class,
@@ -171,9 +194,10 @@ public final class SpringChildTypes
      */
     @Override
     public void afterSingletonsInstantiated() {
-        ScopedValue.where(BUILDING, new EarlyContext(ChildSpec.of("none", "none", null), null))
-            .run(() -> this.types.values()
-                .forEach((type) -> new ChildDependencies(type.beans()).require(type.beanName())));
+        this.types.values()
+            .forEach((type) -> ScopedValue
+                .where(BUILDING, new EarlyContext(ChildSpec.of("none", "none", null), null, type.stateType()))
+                .run(() -> new ChildDependencies(type.beans()).require(type.beanName())));
     }
 
     private static boolean belongsTo(String hub, List<String> hubs, HubProcess annotation, Class<?> type) {
@@ -335,6 +359,18 @@ public final class SpringChildTypes
     }
 
     @Override
+    public @Nullable Type stateType(String type) {
+        ChildType known = this.types.get(type);
+        return (known != null) ? known.stateType() : null;
+    }
+
+    @Override
+    public @Nullable ResolvableType beanType(String type) {
+        ChildType known = this.types.get(type);
+        return (known != null) ? known.declared() : null;
+    }
+
+    @Override
     public boolean hasAlarms(String type) {
         ChildType known = this.types.get(type);
         return known != null && known.hasAlarms();
@@ -360,7 +396,7 @@ public final class SpringChildTypes
         ChildType type = find(spec.type());
         Json json = (spec.args() instanceof Json text) ? text : encode(spec);
         Object args = (type.idleTimeout() != null) ? null : this.args.decode(json, type.argsType());
-        EarlyContext context = new EarlyContext(spec, args);
+        EarlyContext context = new EarlyContext(spec, args, type.stateType());
         Object bean = ScopedValue.where(BUILDING, context).call(() -> type.beans().getBean(type.beanName()));
         return new BeanInstance(type, bean, context);
     }
@@ -406,6 +442,11 @@ public final class SpringChildTypes
         @Override
         public @Nullable Object args() {
             return this.context.args();
+        }
+
+        @Override
+        public @Nullable InjectedState state() {
+            return this.context.state();
         }
 
         @Override

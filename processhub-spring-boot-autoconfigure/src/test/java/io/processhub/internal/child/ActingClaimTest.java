@@ -64,7 +64,9 @@ class ActingClaimTest {
             }, ChildObserver.NONE, (key, state) -> {
             }, this.signals::add, (event) -> {
             }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new ShutdownFlag(),
-            new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT), () -> true);
+            new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT), () -> true,
+            (_) -> {
+            });
 
     private final ChildThreads supervisor = new ChildThreads(this.host, (_) -> true);
 

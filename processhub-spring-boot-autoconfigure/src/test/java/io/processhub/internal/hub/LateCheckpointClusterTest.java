@@ -54,7 +54,7 @@ class LateCheckpointClusterTest {
 
     private ChildState begin(long epoch, Counting bean) throws InterruptedException {
         this.lease.renew(this.clock.instant().plusSeconds(60));
-        ChildState state = new ChildState(new StateClaim(KEY, 1, epoch), "counter", this.checkpoints,
+        ChildState state = new ChildState(new StateClaim(KEY, 1, epoch), "counter", false, this.checkpoints,
                 new ExecutionState(this.lease, Thread.currentThread(), () -> {
                 }), (other) -> {
                 });

@@ -62,7 +62,8 @@ class RoleRecorderTest {
                     }, this.signals::add, (event) -> {
                     }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.ALL), new ShutdownFlag(),
                     new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT),
-                    () -> true),
+                    () -> true, (_) -> {
+                    }),
             (_) -> true);
 
     private RoleRecorder.Replica newReplica() {

@@ -97,7 +97,7 @@ class UnreadableStateTest {
         MonotonicClock clock = new MonotonicClock();
         LeaseDeadline lease = new LeaseDeadline(clock, false, Duration.ZERO);
         lease.renew(clock.instant().plus(Duration.ofDays(1)));
-        ChildState state = new ChildState(new StateClaim(KEY, 1, 1), "counter", this.checkpoints,
+        ChildState state = new ChildState(new StateClaim(KEY, 1, 1), "counter", false, this.checkpoints,
                 new ExecutionState(lease, Thread.currentThread(), () -> {
                 }), (epoch) -> {
                 });

@@ -98,7 +98,7 @@ enum Mutant {
     WAITS_FOR_ALL_VOTERS(RunKind.CRASH_OF_THREE, "GrantReader", Change.NO, "isRestHarmless"),
 
     /** Activation: two members that hold the same epoch can both open the state. */
-    EPOCH_OPENED_TWICE(RunKind.DIVERGING_ENTITIES, "DurableStateStore", Change.YES, "isOpenedBy"),
+    EPOCH_OPENED_TWICE(RunKind.DIVERGING_ENTITIES, "StateRows", Change.YES, "isOpenedBy"),
 
     /** Activation: an entity starts without its stored state. */
     STATE_NOT_RESTORED(RunKind.ENTITIES, "StateJournal", Change.NO, "state"),

@@ -13,6 +13,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.restart.ExitReason;
@@ -212,7 +213,9 @@ final class SimEntity {
             return String.join(" ", this.wallet.ledger());
         }
         UUID key = UUID.nameUUIDFromBytes(entry.getBytes(StandardCharsets.UTF_8));
-        return switch (this.journal.admit(key, null, 0, true, this.node.now())) {
+        return switch (this.journal.admit(new StateJournal.KeyedCall(key,
+                new StateEnvelope.Receipt(0, this.node.now().toEpochMilli(), null), true, false), null,
+                this.node.now())) {
             case Admission.Replay replay -> new String(replay.reply(), StandardCharsets.UTF_8);
             case Admission.Execute execute -> {
                 append(entry);
@@ -220,7 +223,8 @@ final class SimEntity {
                 this.writer.put(this.journal.finish(execute, reply.getBytes(StandardCharsets.UTF_8), false), false);
                 yield reply;
             }
-            case Admission.InProgress _, Admission.Unknown _ -> throw new AssertionError("no reply for " + entry);
+            case Admission.InProgress _, Admission.Unknown _, Admission.Conflict _ ->
+                throw new AssertionError("no reply for " + entry);
         };
     }
 

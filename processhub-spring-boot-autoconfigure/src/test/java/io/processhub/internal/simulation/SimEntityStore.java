@@ -12,13 +12,13 @@ import io.processhub.ChildKey;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
 import io.processhub.internal.runtime.StateEnvelope;
-import io.processhub.internal.state.DurableStateStore;
+import io.processhub.internal.state.StateRows;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The database of the entities, which both sides of a partition can reach. The real
- * {@link DurableStateStore} decides what each command does.
+ * {@link StateRows} decides what each command does.
  */
 final class SimEntityStore {
 
@@ -77,13 +77,13 @@ final class SimEntityStore {
         Duration delay = this.scheduler.millis(0, (fault == Fault.LATE) ? 10_000 : (fault == Fault.SLOW) ? 8000 : 30);
         this.scheduler.after(delay, () -> {
             StoredState after = this.entries.compute(claim.key(),
-                    (_, current) -> DurableStateStore.applyToEntity(command, current, writer));
+                    (_, current) -> StateRows.applyToEntity(command, current, writer));
             this.simulation.trace(claim.key(), "store", command.getClass().getSimpleName() + " " + fault + " from "
                     + node.name() + " under " + claim.epoch() + " -> " + after);
             this.simulation.entityAudit().stored(claim.key(), (after != null) ? wallet(claim.key()) : null);
             if (fault != Fault.LATE) {
-                node.later(this.scheduler.millis(0, 30), () -> response.accept((fault == Fault.RESPONSE_LOST) ? null
-                        : DurableStateStore.entityResponse(claim, after, writer)));
+                node.later(this.scheduler.millis(0, 30), () -> response
+                    .accept((fault == Fault.RESPONSE_LOST) ? null : StateRows.entityResponse(claim, after, writer)));
             }
         });
     }

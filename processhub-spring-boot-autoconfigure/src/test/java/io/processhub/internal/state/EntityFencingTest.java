@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tests which members {@link DurableStateStore} lets write the entry of an entity. */
+/** Tests which members {@link StateRows} lets write the entry of an entity. */
 class EntityFencingTest {
 
     private static final ChildKey KEY = EntityKeys.of("wallet", "42");
@@ -24,8 +24,8 @@ class EntityFencingTest {
     private @Nullable StoredState entry;
 
     private StoredState send(int writer, long epoch, StateCommand command) {
-        this.entry = DurableStateStore.applyToEntity(command, this.entry, writer);
-        return DurableStateStore.entityResponse(new StateClaim(KEY, EntityKeys.START_ID, epoch), this.entry, writer);
+        this.entry = StateRows.applyToEntity(command, this.entry, writer);
+        return StateRows.entityResponse(new StateClaim(KEY, EntityKeys.START_ID, epoch), this.entry, writer);
     }
 
     private StoredState open(int writer, long epoch) {

@@ -5,6 +5,7 @@ import java.util.UUID;
 
 import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.state.StateJournal.Admission;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,11 +25,11 @@ class StateJournalTest {
     private final StateJournal journal = new StateJournal(OLD);
 
     private static Admission retry(StateJournal journal) {
-        return journal.admit(KEY, null, 50, true, NOW);
+        return admit(journal, KEY, null, 50, true, NOW);
     }
 
     private Admission.Execute begin() {
-        return (Admission.Execute) this.journal.admit(KEY, null, 50, false, NOW);
+        return (Admission.Execute) admit(this.journal, KEY, null, 50, false, NOW);
     }
 
     @Test
@@ -88,10 +89,10 @@ class StateJournalTest {
     @Test
     void aRetryIsNotExecutedIfItsReceiptMayHaveBeenEvicted() {
         this.journal.finish(begin(), REPLY, false);
-        this.journal.admit(new UUID(0, 2), null, 60, false, NOW.plus(StateEnvelope.RETENTION).plusMillis(1));
+        admit(this.journal, new UUID(0, 2), null, 60, false, NOW.plus(StateEnvelope.RETENTION).plusMillis(1));
         assertThat(retry(this.journal)).isInstanceOf(Admission.Unknown.class);
-        assertThat(this.journal.admit(new UUID(0, 3), null, 51, true, NOW)).isInstanceOf(Admission.Execute.class);
-        assertThat(this.journal.admit(KEY, null, 50, false, NOW)).isInstanceOf(Admission.Execute.class);
+        assertThat(admit(this.journal, new UUID(0, 3), null, 51, true, NOW)).isInstanceOf(Admission.Execute.class);
+        assertThat(admit(this.journal, KEY, null, 50, false, NOW)).isInstanceOf(Admission.Execute.class);
     }
 
     @Test
@@ -132,14 +133,20 @@ class StateJournalTest {
     @Test
     void aKeyIsRecognizedAfterItsInterfaceWasRenamedAndByEarlierVersions() {
         UUID identity = new UUID(7, 7);
-        Admission.Execute call = (Admission.Execute) this.journal.admit(KEY, identity, 50, false, NOW);
+        Admission.Execute call = (Admission.Execute) admit(this.journal, KEY, identity, 50, false, NOW);
         this.journal.save(NEW);
         this.journal.finish(call, REPLY, false);
         StateJournal successor = new StateJournal(this.journal.takeStaged());
-        assertThat(successor.admit(new UUID(9, 9), identity, 50, false, NOW)).isInstanceOf(Admission.Replay.class);
+        assertThat(admit(successor, new UUID(9, 9), identity, 50, false, NOW)).isInstanceOf(Admission.Replay.class);
         assertThat(retry(successor)).isInstanceOf(Admission.Replay.class);
-        assertThat(successor.admit(KEY, new UUID(8, 8), 50, false, NOW)).as("another user")
+        assertThat(admit(successor, KEY, new UUID(8, 8), 50, false, NOW)).as("another user")
             .isInstanceOf(Admission.Execute.class);
+    }
+
+    private static Admission admit(StateJournal journal, UUID hash, @Nullable UUID identity, long sentAt, boolean retry,
+            Instant now) {
+        return journal.admit(new StateJournal.KeyedCall(hash,
+                new StateEnvelope.Receipt(sentAt, now.toEpochMilli(), null, identity), retry, false), null, now);
     }
 
 }

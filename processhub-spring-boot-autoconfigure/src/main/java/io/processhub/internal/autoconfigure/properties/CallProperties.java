@@ -21,10 +21,12 @@ import org.springframework.util.unit.DataSize;
  * @param onBlocked Action to take on a blocked call, in addition to reporting it.
  * @param propagateAuthentication Whether to propagate the name and authorities of the
  * Spring Security caller with a call. Credentials are never propagated.
+ * @param problemDetails Whether to convert failed calls in controllers to ProblemDetail
+ * responses.
  */
 public record CallProperties(@Nullable DataSize maxQueuedSize, @Nullable DataSize maxQueuedSizePerChild,
         @DefaultValue("10s") Duration blockedAfter, @DefaultValue("report") ExecutionSettings.OnBlocked onBlocked,
-        @DefaultValue("false") boolean propagateAuthentication) {
+        @DefaultValue("false") boolean propagateAuthentication, @DefaultValue("false") boolean problemDetails) {
 
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
 

@@ -1,9 +1,11 @@
 package io.processhub.internal.autoconfigure.properties;
 
 import java.time.Duration;
+import java.time.InstantSource;
 
 import io.processhub.coordination.RecoverySettings;
 import io.processhub.durability.DurableTables;
+import io.processhub.internal.durability.JdbcTransactionalStore;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -25,12 +27,18 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * of the whole cluster, before they take over the persisted children.
  * @param recoveryRate Maximum number of persisted children that one member takes over per
  * second after a restart of the whole cluster.
+ * @param keyRetention Time for which the database retains idempotency keys, and dead
+ * letters that have been compensated.
+ * @param transactionIdleTimeout Maximum time between two statements of a child's Spring
+ * transaction, unless the transaction has a longer timeout. The database then ends the
+ * transaction, so that a frozen member cannot keep its locks.
  */
 public record DurabilityProperties(@DefaultValue("none") Store store,
         @DefaultValue("embedded") SchemaInitialization initializeSchema,
         @DefaultValue(DurableTables.PREFIX) String tablePrefix, @DefaultValue("3s") Duration timeLimit,
         @DefaultValue("4") int connections, @DefaultValue("1s") Duration checkpointDelay,
-        @DefaultValue("3s") Duration clusterSettle, @DefaultValue("500") int recoveryRate) {
+        @DefaultValue("3s") Duration clusterSettle, @DefaultValue("500") int recoveryRate,
+        @DefaultValue("24h") Duration keyRetention, @DefaultValue("30s") Duration transactionIdleTimeout) {
 
     private static final Duration MAX_CHECKPOINT_DELAY = Duration.ofHours(1);
 
@@ -122,6 +130,23 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
             throw new IllegalArgumentException("connections: " + this.connections + " (expected: 0 or more)");
         }
         return this.connections;
+    }
+
+    /**
+     * Return the settings for transactions and idempotency keys.
+     * @throws IllegalArgumentException if a property is invalid
+     */
+    public JdbcTransactionalStore.Settings toTransactions(InstantSource clock) {
+        if (this.keyRetention.toMinutes() < 1 || this.keyRetention.toDays() > 3650) {
+            throw new IllegalArgumentException(
+                    "key-retention: " + this.keyRetention + " (expected: 1 minute to 3650 days)");
+        }
+        if (this.transactionIdleTimeout.toSeconds() < 1 || this.transactionIdleTimeout.toHours() > 24) {
+            throw new IllegalArgumentException(
+                    "transaction-idle-timeout: " + this.transactionIdleTimeout + " (expected: 1 second to 24 hours)");
+        }
+        return new JdbcTransactionalStore.Settings(checkedTimeLimit(), this.transactionIdleTimeout, this.keyRetention,
+                clock);
     }
 
 }

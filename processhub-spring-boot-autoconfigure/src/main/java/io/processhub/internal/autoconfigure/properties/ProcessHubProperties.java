@@ -14,6 +14,7 @@ import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
+import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.synchronization.Gossip;
@@ -53,6 +54,7 @@ import org.springframework.util.unit.DataSize;
  * @param maxMessageSize Maximum size of the JSON for a child's arguments, a call's
  * arguments, or a call's reply.
  * @param calls Queuing and execution of calls to children.
+ * @param messages Limits of stored messages.
  * @param virtualThreads Tuning of the JVM's virtual thread scheduler.
  * @param startupTimeout Maximum time that children wait for the application's runners to
  * complete.
@@ -75,6 +77,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         @DefaultValue("1MB") DataSize maxStateSize, @DefaultValue("5s") Duration saveTimeout,
         @DefaultValue("10000") int maxActiveEntities, @DefaultValue("8") int maxConcurrentAlarms,
         @DefaultValue("10MB") DataSize maxMessageSize, @DefaultValue @NestedConfigurationProperty CallProperties calls,
+        @DefaultValue @NestedConfigurationProperty MessageProperties messages,
         @DefaultValue VirtualThreads virtualThreads, @DefaultValue("1m") Duration startupTimeout,
         @DefaultValue("60s") Duration shutdownTimeout,
         @DefaultValue @NestedConfigurationProperty ClusterProperties cluster,
@@ -121,9 +124,11 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      */
     public StateSettings toKeeping(StateStore store, StateSerializer serializer, InstantSource clock) {
         HandoverSettings handover = PropertyValidation.under("processhub.migration.hot-swap", this.migration::handover);
+        MessageSettings limits = PropertyValidation.under("processhub.messages", this.messages::toSettings);
         return PropertyValidation.under("processhub",
                 () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover,
-                        new EntitySettings(clock, this.maxActiveEntities, this.saveTimeout, this.maxConcurrentAlarms)));
+                        new EntitySettings(clock, this.maxActiveEntities, this.saveTimeout, this.maxConcurrentAlarms),
+                        limits));
     }
 
     /** Return the names of the selected strategies, keyed by kind. */

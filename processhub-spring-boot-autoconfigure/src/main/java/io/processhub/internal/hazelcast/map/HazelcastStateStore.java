@@ -59,12 +59,12 @@ public final class HazelcastStateStore implements StateStore {
      * bucket are in one Hazelcast partition, unless the application has customized
      * partitioning.
      */
-    private final Map<Integer, StateQueue<StateCopy>> queues = new ConcurrentHashMap<>();
+    private final Map<Integer, StateQueue<StateCommand, StateCopy>> queues = new ConcurrentHashMap<>();
 
     /**
      * Like {@link #queues}, but for writes that fail unless the backups acknowledge them.
      */
-    private final Map<Integer, StateQueue<StateCopy>> strictQueues = new ConcurrentHashMap<>();
+    private final Map<Integer, StateQueue<StateCommand, StateCopy>> strictQueues = new ConcurrentHashMap<>();
 
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId) {
         this(hazelcast, hubId, HazelcastRegistryMap.DEFAULT_TIMEOUT);
@@ -169,7 +169,7 @@ public final class HazelcastStateStore implements StateStore {
             Function<@Nullable StateCopy, T> reading) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         try {
-            StateQueue<StateCopy> queue = queue(command.key(), strict);
+            StateQueue<StateCommand, StateCopy> queue = queue(command.key(), strict);
             RejectedWriteRetry.of(this.hazelcast)
                 .tryAgain(answer, () -> queue.send(command).thenApply(reading),
                         (state, failure) -> pass(state, failure, answer));
@@ -180,7 +180,7 @@ public final class HazelcastStateStore implements StateStore {
         return answer;
     }
 
-    private StateQueue<StateCopy> queue(ChildKey child, boolean strict) {
+    private StateQueue<StateCommand, StateCopy> queue(ChildKey child, boolean strict) {
         return (strict ? this.strictQueues : this.queues).computeIfAbsent(RegistryBucket.of(child),
                 (bucket) -> new StateQueue<>(BATCH_TIMEOUT, (batch) -> apply(batch, strict)));
     }

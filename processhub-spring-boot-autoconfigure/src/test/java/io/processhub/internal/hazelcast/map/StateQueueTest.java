@@ -25,9 +25,9 @@ class StateQueueTest {
 
     private final List<CompletableFuture<Map<ChildKey, StoredState>>> responses = new CopyOnWriteArrayList<>();
 
-    private final StateQueue<StoredState> queue = queue(Duration.ofMinutes(1));
+    private final StateQueue<StateCommand, StoredState> queue = queue(Duration.ofMinutes(1));
 
-    private StateQueue<StoredState> queue(Duration timeout) {
+    private StateQueue<StateCommand, StoredState> queue(Duration timeout) {
         return new StateQueue<>(timeout, (commands) -> {
             this.batches.add(commands);
             CompletableFuture<Map<ChildKey, StoredState>> answer = new CompletableFuture<>();
@@ -69,7 +69,7 @@ class StateQueueTest {
 
     @Test
     void lostResponseDelaysNextBatchOnlyUntilTimeout() {
-        StateQueue<StoredState> shortTimeout = queue(Duration.ofMillis(100));
+        StateQueue<StateCommand, StoredState> shortTimeout = queue(Duration.ofMillis(100));
         CompletableFuture<StoredState> first = shortTimeout.send(save("a"));
         CompletableFuture<StoredState> second = shortTimeout.send(save("b"));
         assertThat(this.batches.getFirst()).hasSize(1);

@@ -1,0 +1,178 @@
+package io.processhub;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call that is stored and executed later, exactly once. Instances are immutable; each
+ * method that sets an option returns a modified copy.
+ *
+ * @see ProcessHubOperations#send(HubMessage)
+ */
+public final class HubMessage {
+
+    private static final int MAX_NAME_LENGTH = 512;
+
+    private final Target<?> target;
+
+    private final Duration delay;
+
+    private final @Nullable Instant time;
+
+    private final @Nullable String name;
+
+    private final @Nullable HubMessage compensation;
+
+    private HubMessage(Target<?> target, Duration delay, @Nullable Instant time, @Nullable String name,
+            @Nullable HubMessage compensation) {
+        this.target = target;
+        this.delay = delay;
+        this.time = time;
+        this.name = name;
+        this.compensation = compensation;
+    }
+
+    /**
+     * Names the method and the arguments of a message.
+     *
+     * @param <T> an interface that the receiver implements
+     */
+    @FunctionalInterface
+    public interface Call<T> {
+
+        /**
+         * Invoke exactly one method. The hub records the invocation while the message is
+         * sent.
+         * @param receiver a recorder, whose methods return {@code null} or zero
+         * @throws Exception never; declared so that any method can be invoked
+         */
+        void invoke(T receiver) throws Exception;
+
+    }
+
+    /**
+     * The receiver of a message, and the call to it.
+     *
+     * @param <T> an interface that the receiver implements
+     * @param api that interface
+     * @param id the ID of the receiver
+     * @param entity whether the ID is an entity ID rather than a child ID
+     * @param call invokes the method
+     */
+    public record Target<T>(Class<T> api, String id, boolean entity, Call<T> call) {
+    }
+
+    /**
+     * Create a message to an entity.
+     * @param <T> the type of the interface
+     * @param api an interface that exactly one entity type of this member implements
+     * @param id the ID of the entity
+     * @param call invokes the method
+     * @return the message
+     */
+    public static <T> HubMessage toEntity(Class<T> api, String id, Call<T> call) {
+        return new HubMessage(new Target<>(api, id, true, call), Duration.ZERO, null, null, null);
+    }
+
+    /**
+     * Create a message to a child.
+     * @param <T> the type of the interface
+     * @param api an interface that the child implements
+     * @param id the ID of the child; {@code "@entity/<type>/<id>"} addresses an entity of
+     * a named type
+     * @param call invokes the method
+     * @return the message
+     */
+    public static <T> HubMessage toChild(Class<T> api, String id, Call<T> call) {
+        return new HubMessage(new Target<>(api, id, false, call), Duration.ZERO, null, null, null);
+    }
+
+    /**
+     * Delay the message.
+     * @param delay the time from sending until the message is due
+     * @return the modified copy
+     */
+    public HubMessage after(Duration delay) {
+        return new HubMessage(this.target, delay, null, this.name, this.compensation);
+    }
+
+    /**
+     * Delay the message until a time.
+     * @param time when the message is due; a time in the past is due at once
+     * @return the modified copy
+     */
+    public HubMessage at(Instant time) {
+        return new HubMessage(this.target, Duration.ZERO, Objects.requireNonNull(time, "time"), this.name,
+                this.compensation);
+    }
+
+    /**
+     * Name the message. It replaces the receiver's pending message of that name, and can
+     * be {@linkplain ProcessHubOperations#cancelMessage(Class, String, String) canceled}.
+     * @param name the name, at most 512 characters
+     * @return the modified copy
+     * @throws IllegalArgumentException if the name is blank or too long
+     */
+    public HubMessage named(String name) {
+        if (name.isBlank() || name.length() > MAX_NAME_LENGTH) {
+            throw new IllegalArgumentException(
+                    "message name: " + (name.isBlank() ? "blank" : name.length() + " characters") + " (expected: 1 to "
+                            + MAX_NAME_LENGTH + " characters)");
+        }
+        Values.requireWellFormed("message name", name);
+        return new HubMessage(this.target, this.delay, this.time, name, this.compensation);
+    }
+
+    /**
+     * Set the message to send if this one becomes a dead letter, such as a refund. At
+     * most one of the two takes effect.
+     * @param compensation a message without a delay, a name or a compensation of its own
+     * @return the modified copy
+     * @throws IllegalArgumentException if the compensation has such an option
+     */
+    public HubMessage onFailure(HubMessage compensation) {
+        if (!compensation.delay.isZero() || compensation.time != null || compensation.name != null
+                || compensation.compensation != null) {
+            throw new IllegalArgumentException(
+                    "An onFailure message cannot have a delay, a name or its own onFailure message");
+        }
+        return new HubMessage(this.target, this.delay, this.time, this.name, compensation);
+    }
+
+    /**
+     * Return the receiver and the call.
+     * @return the target
+     */
+    public Target<?> target() {
+        return this.target;
+    }
+
+    /**
+     * Return when the message is due.
+     * @param sentAt when it is sent
+     * @return the time
+     */
+    public Instant dueAt(Instant sentAt) {
+        return (this.time != null) ? this.time : sentAt.plus(this.delay);
+    }
+
+    /**
+     * Return the name.
+     * @return the name, or {@code null} if the message has none
+     */
+    public @Nullable String name() {
+        return this.name;
+    }
+
+    /**
+     * Return the message that is sent if this one fails.
+     * @return the message, or {@code null} if there is none
+     */
+    public @Nullable HubMessage compensation() {
+        return this.compensation;
+    }
+
+}

@@ -1,0 +1,25 @@
+package io.processhub;
+
+import java.io.Serial;
+
+/**
+ * Thrown when a call to a child with a {@link State} repeats an idempotency key with
+ * other arguments. The call was not executed. The {@link #reason()} is
+ * {@link Reason#NOT_SUPPORTED}.
+ */
+public final class IdempotencyConflictException extends ChildCallException {
+
+    @Serial
+    private static final long serialVersionUID = 1L;
+
+    /**
+     * Create an exception for a rejected call.
+     * @param key the ID of the child
+     */
+    public IdempotencyConflictException(ChildKey key) {
+        super(key, Reason.NOT_SUPPORTED, "child '" + key
+                + "': the call was not executed, because its idempotency key has already been used with other arguments",
+                null);
+    }
+
+}

@@ -1,0 +1,284 @@
+package io.processhub.internal.durability;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import javax.sql.DataSource;
+
+import io.processhub.ChildKey;
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.runtime.ConditionalEntityStore.Expected;
+import io.processhub.internal.runtime.ConditionalEntityStore.Replace;
+import io.processhub.internal.runtime.ConditionalEntityStore.Write;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.MessageChange;
+import io.processhub.internal.runtime.MessageStore;
+import io.processhub.internal.runtime.StateEnvelope.Receipt;
+import io.processhub.internal.runtime.TransactionalStore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
+
+/** Commits rows of the entity, key and message tables together. */
+public final class JdbcTransactionalStore implements TransactionalStore {
+
+    private static final Logger log = EscapingLogger.of(JdbcTransactionalStore.class);
+
+    private final SqlExecutor executor;
+
+    private final JdbcEntityStore states;
+
+    private final KeyTable keys;
+
+    private final JdbcMessageStore messages;
+
+    private final String entityTable;
+
+    private final Settings settings;
+
+    /** The databases in which the hub has found its tables. */
+    private final Set<String> locations = ConcurrentHashMap.newKeySet();
+
+    /**
+     * The settings of the store.
+     *
+     * @param timeout the timeout of the hub's own statements
+     * @param idleTimeout how long a child's transaction may wait between two statements
+     */
+    public record Settings(Duration timeout, Duration idleTimeout, Duration keyRetention, InstantSource clock) {
+    }
+
+    /** Create a store. The database is not accessed yet. */
+    public JdbcTransactionalStore(DataSource database, DurableTables tables, String hubId, Settings settings) {
+        this.executor = new SqlExecutor(database, settings.timeout());
+        this.states = new JdbcEntityStore(database, tables, hubId, settings.timeout());
+        this.keys = new KeyTable(tables.prefix() + "KEY", hubId, settings.keyRetention());
+        this.messages = new JdbcMessageStore(this.executor, tables.prefix() + "MESSAGE", hubId);
+        this.entityTable = tables.entityTable();
+        this.settings = settings;
+    }
+
+    @Override
+    public boolean isInstalled() {
+        return !this.locations.isEmpty();
+    }
+
+    @Override
+    public boolean checkInstalled() {
+        if (!isInstalled()) {
+            this.executor.execute((session) -> hasLastColumn(session) && this.locations.add(session.location()));
+        }
+        return isInstalled();
+    }
+
+    /**
+     * Look for the column that the script adds last, without causing an error in
+     * PostgreSQL's log.
+     */
+    private boolean hasLastColumn(SqlSession session) throws SQLException {
+        if (session.dialect() == Dialect.POSTGRESQL) {
+            return !session
+                .query(new Sql("select 1 from pg_attribute where attrelid = to_regclass(?) and attname = 'written_at'",
+                        this.entityTable), (_) -> true)
+                .isEmpty();
+        }
+        try {
+            return session.query(new Sql("select written_at from " + this.entityTable + " where 1 = 0"), (_) -> true)
+                .isEmpty();
+        }
+        catch (SQLSyntaxErrorException ex) {
+            return false;
+        }
+    }
+
+    @Override
+    public Duration keyRetention() {
+        return this.settings.keyRetention();
+    }
+
+    @Override
+    public MessageStore messages() {
+        return this.messages;
+    }
+
+    @Override
+    public Map<KeyId, Receipt> findKeys(Collection<KeyId> wanted) {
+        return this.executor.execute((session) -> this.keys.find(session, wanted, this.settings.clock().millis()));
+    }
+
+    @Override
+    public boolean commit(List<Commit> commits) {
+        commits.forEach(this::shrinkBeforePurge);
+        return this.executor.execute((session) -> {
+            session.begin();
+            boolean applied = apply(session, commits);
+            if (applied) {
+                session.commit();
+            }
+            return applied;
+        });
+    }
+
+    /**
+     * A child with very many keys could not be deleted within the timeout of one
+     * transaction.
+     */
+    private void shrinkBeforePurge(Commit commit) {
+        boolean more = commit.attachments().purge();
+        while (more && commit.write() instanceof Replace write) {
+            more = this.executor.inTransaction((session) -> this.states.lock(session, write.key(), write.expected())
+                    && this.keys.shrink(session, write.key()));
+        }
+    }
+
+    private boolean apply(SqlSession session, List<Commit> commits) throws SQLException {
+        List<Write> writes = new ArrayList<>();
+        Map<KeyId, Receipt> receipts = new LinkedHashMap<>();
+        List<MessageChange> changes = new ArrayList<>();
+        for (Commit commit : commits) {
+            if (commit.write() instanceof Write write) {
+                writes.add(write);
+                commit.attachments()
+                    .receipts()
+                    .forEach((key, receipt) -> receipts.put(new KeyId(write.key(), key), receipt));
+            }
+            changes.addAll(commit.attachments().messages());
+        }
+        for (List<Write> part : JdbcEntityStore.statements(session, writes)) {
+            if (!this.states.apply(session, part)) {
+                return false;
+            }
+        }
+        this.keys.put(session, receipts);
+        if (!this.messages.apply(session, changes)) {
+            return false;
+        }
+        for (Commit commit : commits) {
+            if (commit.attachments().purge() && commit.write() instanceof Write write
+                    && commit.child() instanceof ChildKey child) {
+                // The keys of a stopped child are left to expire, because its next start
+                // gets another row.
+                if (write instanceof Replace) {
+                    this.keys.deleteAll(session, write.key());
+                }
+                this.messages.deleteOwn(session, child);
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public boolean revoke(Replace write) {
+        return this.executor.execute((session) -> this.states.skip(session, write));
+    }
+
+    @Override
+    public boolean purgeExpired() {
+        long now = this.settings.clock().millis();
+        boolean moreKeys = this.executor.execute((session) -> this.keys.purge(session, now));
+        return this.executor.execute((session) -> this.messages.purge(session, now - keyRetention().toMillis()))
+                || moreKeys;
+    }
+
+    @Override
+    public @Nullable SharedTransaction join(Connection connection) {
+        try {
+            return (!connection.getAutoCommit() && isHubDatabase(SqlSession.locationOf(connection)))
+                    ? new Shared(SqlSession.within(connection, this.settings.timeout())) : null;
+        }
+        catch (SQLException ex) {
+            throw translate(ex);
+        }
+    }
+
+    /** A refreshed {@code DataSource} may have moved the hub to a new address. */
+    private boolean isHubDatabase(String location) {
+        if (isInstalled() && !this.locations.contains(location)) {
+            this.locations.add(this.executor.execute(SqlSession::location));
+        }
+        return this.locations.contains(location);
+    }
+
+    private static RuntimeException translate(SQLException failure) {
+        String task = "Writing to the ProcessHub tables";
+        RuntimeException known = new SQLExceptionSubclassTranslator().translate(task, null, failure);
+        return (known != null) ? known : new UncategorizedSQLException(task, null, failure);
+    }
+
+    private final class Shared implements SharedTransaction {
+
+        private final SqlSession session;
+
+        Shared(SqlSession session) {
+            this.session = session;
+        }
+
+        private boolean run(SqlExecutor.Work<Boolean> work) {
+            try {
+                return work.run(this.session);
+            }
+            catch (SQLException ex) {
+                throw translate(ex);
+            }
+        }
+
+        @Override
+        public void limitIdleTime(Duration atLeast) {
+            run((sql) -> {
+                sql.limitIdleTime(
+                        Collections.max(List.of(atLeast, JdbcTransactionalStore.this.settings.idleTimeout())));
+                return true;
+            });
+        }
+
+        @Override
+        public boolean lock(ChildKey row, Expected expected) {
+            this.session.prepareToEnd();
+            return run((sql) -> JdbcTransactionalStore.this.states.lock(sql, row, expected));
+        }
+
+        @Override
+        public boolean write(Commit commit) {
+            this.session.prepareToEnd();
+            return run((sql) -> apply(sql, List.of(commit)));
+        }
+
+        @Override
+        public void add(MessageChange change) {
+            run((sql) -> JdbcTransactionalStore.this.messages.apply(sql, List.of(change)));
+        }
+
+        @Override
+        public void commitLateChanges() {
+            run((sql) -> {
+                sql.commit();
+                return true;
+            });
+        }
+
+        @Override
+        public void release() {
+            try {
+                this.session.restoreIdleTime();
+            }
+            catch (SQLException ex) {
+                log.debug("Failed to restore the idle timeout of a broken connection.", ex);
+            }
+        }
+
+    }
+
+}

@@ -1,0 +1,50 @@
+package io.processhub.internal.message;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+import io.processhub.internal.runtime.MessageChange;
+import io.processhub.internal.runtime.StoredMessage;
+
+/**
+ * Decides the order of messages and the result of a failure. This class performs no I/O
+ * and reads no clock.
+ */
+public final class DeliveryRules {
+
+    private DeliveryRules() {
+    }
+
+    /**
+     * Order the result of {@link MessageStore#next}. A delayed message follows those that
+     * were sent before it was due. The result ends where an unread message could belong.
+     */
+    public static List<StoredMessage> order(List<StoredMessage> page, int limit) {
+        Deque<StoredMessage> prompt = new ArrayDeque<>();
+        Deque<StoredMessage> delayed = new ArrayDeque<>();
+        page.forEach((message) -> ((message.dueAt() == 0) ? prompt : delayed).add(message));
+        List<StoredMessage> ordered = new ArrayList<>();
+        while (ordered.size() < Math.min(limit, page.size())) {
+            boolean promptFirst = delayed.isEmpty()
+                    || !prompt.isEmpty() && prompt.getFirst().sentAt() <= delayed.getFirst().dueAt();
+            ordered.add((promptFirst ? prompt : delayed).remove());
+        }
+        return ordered;
+    }
+
+    /** Return the changes that make a message a dead letter and send its compensation. */
+    public static List<MessageChange> bury(StoredMessage message, String cause, long now) {
+        StoredMessage compensation = MessageEncoder.compensationOf(message, cause, now);
+        List<MessageChange> changes = new ArrayList<>(List.of(new MessageChange.Consume(message),
+                new MessageChange.Send(message.as(
+                        (compensation != null) ? StoredMessage.Status.COMPENSATED : StoredMessage.Status.DEAD,
+                        message.attempts() + 1, cause))));
+        if (compensation != null) {
+            changes.add(new MessageChange.Send(compensation));
+        }
+        return changes;
+    }
+
+}

@@ -1,0 +1,135 @@
+package io.processhub.internal.message;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+import io.processhub.ChildKey;
+import io.processhub.HubMessage;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.mailbox.MessageAttempt;
+import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.runtime.StoredMessage.Invocation;
+import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.type.ChildMethods;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Converts a {@link HubMessage} to its stored form.
+ *
+ * @param receivers returns the receiver of a target and a method ID, or rejects them
+ * @param slots returns the slot of a receiver's named message
+ */
+public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers,
+        BiFunction<ChildKey, String, String> slots) {
+
+    private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
+
+    private record Recorded(Method method, @Nullable Object[] args) {
+    }
+
+    /** Encode a message, given the entries to propagate with its call. */
+    public StoredMessage encode(HubMessage message, String sender, Instant now,
+            Function<Invocation, Map<String, String>> context) {
+        Instant due = message.dueAt(now);
+        if (due.isAfter(LATEST)) {
+            throw new IllegalArgumentException("message time: " + due + " (expected: at most the year 9999)");
+        }
+        Invocation call = record(message.target());
+        HubMessage compensation = message.compensation();
+        String name = message.name();
+        String id = UUID.randomUUID().toString();
+        // A named message is ordered by its time, because it inherits the position of the
+        // row that it replaces.
+        long dueAt = due.isAfter(now) ? due.toEpochMilli() : (name != null) ? now.toEpochMilli() : 0;
+        return new StoredMessage((name != null) ? this.slots.apply(ChildKey.of(call.receiver()), name) : id, id, sender,
+                call,
+                (compensation != null) ? ValueJson.PLAIN.write(record(compensation.target()), Invocation.class) : null,
+                ValueJson.PLAIN.write(context.apply(call), Object.class), now.toEpochMilli(), dueAt,
+                StoredMessage.Status.PENDING, 0, null);
+    }
+
+    private <T> Invocation record(HubMessage.Target<T> target) {
+        Class<T> api = target.api();
+        List<Recorded> calls = new ArrayList<>();
+        T recorder = api
+            .cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] { api }, (_, method, args) -> {
+                calls.add(new Recorded(method, (args != null) ? args : new Object[0]));
+                return (method.getReturnType() == void.class) ? null
+                        : Array.get(Array.newInstance(method.getReturnType(), 1), 0);
+            }));
+        try {
+            target.call().invoke(recorder);
+        }
+        catch (Exception ex) {
+            ReflectionUtils.rethrowRuntimeException(ex);
+        }
+        if (calls.size() != 1) {
+            throw new IllegalArgumentException("The message invokes " + calls.size() + " methods of " + api.getName()
+                    + " (expected: exactly one)");
+        }
+        Method method = calls.getFirst().method();
+        String id = ChildMethods.id(api, method);
+        if (ChildMethods.isAsync(method)) {
+            throw new IllegalArgumentException("A message cannot invoke " + id
+                    + ", because the work of a future is outside the call's transaction. Use a method that returns a value or void.");
+        }
+        return new Invocation(this.receivers.apply(target, id).value(), id, arguments(calls.getFirst().args(),
+                ChildMethods.parameters(method, ResolvableType.forClass(api).as(method.getDeclaringClass()))));
+    }
+
+    private String arguments(@Nullable Object[] args, Type[] types) {
+        try {
+            String text = this.json.writeAll(args, types);
+            int size = text.getBytes(StandardCharsets.UTF_8).length;
+            if (size > this.maxSize) {
+                throw new IllegalArgumentException("The arguments of the message are too large: " + size
+                        + " bytes (expected: at most " + this.maxSize + ", which is processhub.messages.max-size)");
+            }
+            this.json.readAll(text, types);
+            return text;
+        }
+        catch (JacksonException ex) {
+            throw new IllegalArgumentException(
+                    "The arguments of the message cannot be stored as JSON: " + ex.getOriginalMessage(), ex);
+        }
+    }
+
+    /** Return the entries that the sender has propagated, in a new map. */
+    public static Map<String, String> contextOf(StoredMessage message) {
+        Map<String, String> context = new HashMap<>();
+        ValueJson.PLAIN.tree(message.context()).forEachEntry((name, value) -> context.put(name, value.asString()));
+        return context;
+    }
+
+    /**
+     * Return the message to send because another has failed, or {@code null} if there is
+     * none.
+     */
+    public static @Nullable StoredMessage compensationOf(StoredMessage failed, String cause, long now) {
+        if (failed.compensation() == null
+                || !(ValueJson.PLAIN.read(failed.compensation(), Invocation.class) instanceof Invocation call)) {
+            return null;
+        }
+        Map<String, String> context = contextOf(failed);
+        context.put(MessageAttempt.FAILURE, cause);
+        String id = TextDigest.of(failed.id()).toString();
+        return new StoredMessage(id, id, failed.call().receiver(), call, null,
+                ValueJson.PLAIN.write(context, Object.class), now, 0, StoredMessage.Status.PENDING, 0, null);
+    }
+
+}

@@ -1,0 +1,113 @@
+package io.processhub.internal.message;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+
+import io.processhub.ChildCallException;
+import io.processhub.ChildKey;
+import io.processhub.HubMessage;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.mailbox.ChildObserver;
+import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.persistence.ChildState;
+import io.processhub.internal.persistence.UnitOfWork;
+import io.processhub.internal.runtime.MessageChange;
+import io.processhub.internal.runtime.MessageStore;
+import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.state.StateSettings;
+
+/**
+ * Adds messages to the current call or transaction, within the backlog limit.
+ * Thread-safe.
+ */
+public final class MessageSender {
+
+    private static final long COUNT_VALIDITY = Duration.ofSeconds(1).toNanos();
+
+    private static final int MAX_COUNTS = 10_000;
+
+    private final String hubId;
+
+    private final MessageDelivery delivery;
+
+    private final StateSettings settings;
+
+    private final ValueJson json;
+
+    private final ChildObserver observer;
+
+    private final Map<ChildKey, Count> backlogs = new ConcurrentHashMap<>();
+
+    /**
+     * A receiver's backlog when it was counted, plus the messages sent from here since.
+     */
+    private record Count(long at, AtomicInteger due) {
+    }
+
+    public MessageSender(String hubId, MessageDelivery delivery, StateSettings settings, ValueJson json,
+            ChildObserver observer) {
+        this.hubId = hubId;
+        this.delivery = delivery;
+        this.settings = settings;
+        this.json = json;
+        this.observer = observer;
+    }
+
+    /** Send a message, and return its ID. */
+    public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {
+        MessageStore store = this.delivery.requireDatabase().messages();
+        ChildState child = UnitOfWork.currentChild();
+        ChildKey running = (child != null) ? child.key() : ChildThread.currentKey();
+        String sender = (running != null) ? running.value() : CallerTransaction.sender(this.delivery);
+        StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
+                store::slotOf)
+            .encode(message, sender, this.settings.entities().clock().instant(), this::context);
+        requireRoom(store, stored);
+        add(new MessageChange.Send(stored));
+        return stored.id();
+    }
+
+    public void cancel(ChildKey receiver, String name) {
+        add(new MessageChange.Cancel(this.delivery.requireDatabase().messages().slotOf(receiver, name)));
+    }
+
+    private void add(MessageChange change) {
+        if (!UnitOfWork.addToCurrent(change, this.delivery)) {
+            CallerTransaction.add(change, this.delivery);
+        }
+    }
+
+    private Map<String, String> context(StoredMessage.Invocation call) {
+        ChildObserver.ObservedCall observed = this.observer.send(this.hubId, ChildKey.of(call.receiver()),
+                call.method());
+        if (observed == null) {
+            return Map.of();
+        }
+        observed.ending().end(null);
+        return observed.context();
+    }
+
+    private void requireRoom(MessageStore store, StoredMessage message) {
+        int limit = this.settings.messages().maxBacklog();
+        Count count = this.backlogs.get(message.receiver());
+        if (message.dueAt() > message.sentAt() || count != null && System.nanoTime() - count.at() < COUNT_VALIDITY
+                && count.due().incrementAndGet() <= limit) {
+            return;
+        }
+        int due = this.delivery.withConnection(() -> store.countDue(message.receiver(), message.sentAt(), limit));
+        if (due >= limit) {
+            throw new ChildCallException(message.receiver(), ChildCallException.Reason.OVERLOADED,
+                    "child '" + message.receiver() + "': the message was not sent, because " + limit
+                            + " messages are waiting for this child (processhub.messages.max-backlog)",
+                    null);
+        }
+        if (this.backlogs.size() >= MAX_COUNTS) {
+            this.backlogs.clear();
+        }
+        this.backlogs.put(message.receiver(), new Count(System.nanoTime(), new AtomicInteger(due + 1)));
+    }
+
+}

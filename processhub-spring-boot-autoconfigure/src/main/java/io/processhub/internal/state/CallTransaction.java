@@ -1,0 +1,346 @@
+package io.processhub.internal.state;
+
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.UUID;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
+import io.processhub.internal.runtime.MessageChange;
+import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.runtime.StoredMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a call commits, and in which transaction.
+ * <ul>
+ * <li>Changes are pending until the call returns. If it throws, they are dropped.</li>
+ * <li>An application transaction (a <em>scope</em>) that commits takes the pending
+ * changes with it. One that rolls back drops those that were made within it.</li>
+ * <li>A change is rejected within a scope that could not commit it atomically.</li>
+ * <li>The call's <em>trigger</em>, which is its idempotency key, message or alarm, is
+ * recorded by its first commit, so that no retry repeats that commit.</li>
+ * </ul>
+ * This class performs no I/O and reads no clock, and the simulation runs it unchanged. It
+ * is not thread-safe.
+ */
+public final class CallTransaction {
+
+    private final ChildKey child;
+
+    private final Deque<Scope> scopes = new ArrayDeque<>(1);
+
+    private final List<MessageChange> messages = new ArrayList<>(0);
+
+    private @Nullable Assignment<byte @Nullable []> state;
+
+    private @Nullable Assignment<@Nullable Instant> alarm;
+
+    private @Nullable Trigger trigger;
+
+    private byte @Nullable [] reply;
+
+    private byte @Nullable [] storedReply;
+
+    private boolean returned;
+
+    private boolean triggerRecorded;
+
+    private boolean tookEffect;
+
+    private boolean split;
+
+    /** What has caused a call, and must cause it only once. */
+    public sealed interface Trigger {
+
+        /** A call with an idempotency key. */
+        record Key(StateJournal.Admission.Execute call) implements Trigger {
+        }
+
+        /** A stored message. */
+        record Delivery(StoredMessage message) implements Trigger {
+        }
+
+        /** The child's alarm. */
+        record Alarm(Instant time) implements Trigger {
+        }
+
+    }
+
+    /** A new value, which may be {@code null}. */
+    public record Assignment<T extends @Nullable Object>(T value) {
+    }
+
+    /** An idempotency key to store or remove. */
+    public record KeyChange(UUID id, StateEnvelope.Receipt receipt, boolean removed) {
+    }
+
+    /** What one commit contains. A component is {@code null} if it does not change. */
+    public record Changes(@Nullable Assignment<byte @Nullable []> state, @Nullable Assignment<@Nullable Instant> alarm,
+            List<MessageChange> messages, @Nullable KeyChange key) {
+
+        static final Changes NONE = new Changes(null, null, List.of(), null);
+
+        public boolean isEmpty() {
+            return equals(NONE);
+        }
+
+    }
+
+    private record Mark(@Nullable Assignment<byte @Nullable []> state, @Nullable Assignment<@Nullable Instant> alarm,
+            int messages) {
+
+        static final Mark EMPTY = new Mark(null, null, 0);
+
+    }
+
+    private static final class Scope {
+
+        private final Mark start;
+
+        private final IdentityHashMap<Object, Mark> savepoints = new IdentityHashMap<>(0);
+
+        private @Nullable String obstacle;
+
+        private boolean suspended;
+
+        private boolean carriesChanges;
+
+        Scope(Mark start, @Nullable String obstacle) {
+            this.start = start;
+            this.obstacle = obstacle;
+        }
+
+    }
+
+    public CallTransaction(ChildKey child) {
+        this.child = child;
+    }
+
+    public void triggeredBy(Trigger cause) {
+        this.trigger = cause;
+    }
+
+    public @Nullable Trigger trigger() {
+        return this.trigger;
+    }
+
+    /** Return the pending state, or {@code null} if it is unchanged. */
+    public @Nullable Assignment<byte @Nullable []> state() {
+        return this.state;
+    }
+
+    /** Return the pending alarm, or {@code null} if it is unchanged. */
+    public @Nullable Assignment<@Nullable Instant> alarm() {
+        return this.alarm;
+    }
+
+    public int messageCount() {
+        return this.messages.size();
+    }
+
+    public void setState(byte @Nullable [] bytes) {
+        beforeChange();
+        this.state = new Assignment<byte @Nullable []>(bytes);
+    }
+
+    public void setAlarm(@Nullable Instant time) {
+        beforeChange();
+        this.alarm = new Assignment<@Nullable Instant>(time);
+    }
+
+    public void add(MessageChange change) {
+        beforeChange();
+        this.messages.add(change);
+    }
+
+    private void beforeChange() {
+        Scope scope = this.scopes.peek();
+        String obstacle = (scope == null) ? null : scope.suspended
+                ? "the transaction is suspended (propagation NOT_SUPPORTED). Make the change within the transaction"
+                : scope.obstacle;
+        if (obstacle != null) {
+            throw new ChildStateException(this.child,
+                    "the change cannot be part of the current Spring transaction, because " + obstacle + ".", null);
+        }
+        this.split |= this.triggerRecorded;
+    }
+
+    private boolean hasPending() {
+        return this.state != null || this.alarm != null || !this.messages.isEmpty();
+    }
+
+    private Mark mark() {
+        return new Mark(this.state, this.alarm, this.messages.size());
+    }
+
+    private void restore(Mark mark) {
+        this.state = mark.state();
+        this.alarm = mark.alarm();
+        this.messages.subList(mark.messages(), this.messages.size()).clear();
+    }
+
+    public boolean isInScope() {
+        return !this.scopes.isEmpty();
+    }
+
+    /**
+     * Record that an application transaction has begun.
+     * @param obstacle why it cannot include the child's changes, or {@code null} if it
+     * can
+     */
+    public void begin(@Nullable String obstacle) {
+        this.scopes.push(new Scope(mark(), (obstacle == null && wouldCommitOuterChanges())
+                ? "an enclosing transaction has uncommitted changes to this child (propagation REQUIRES_NEW). Make all changes in one of the two transactions"
+                : obstacle));
+    }
+
+    private boolean wouldCommitOuterChanges() {
+        return isInScope() && hasPending();
+    }
+
+    public void setSuspended(boolean suspended) {
+        this.scopes.element().suspended = suspended;
+    }
+
+    public void savepoint(Object savepoint) {
+        this.scopes.element().savepoints.put(savepoint, mark());
+    }
+
+    public void rollBackTo(Object savepoint) {
+        Scope scope = this.scopes.element();
+        restore(scope.savepoints.getOrDefault(savepoint, scope.start));
+    }
+
+    /**
+     * Record the reply, so that the current scope commits it.
+     * @param encoded the reply, or {@code null} if it is not known yet
+     * @param hasReturned whether the method has returned, as opposed to having only one
+     * possible reply
+     */
+    public void setReply(byte @Nullable [] encoded, boolean hasReturned) {
+        this.reply = encoded;
+        this.returned = hasReturned;
+    }
+
+    /**
+     * Return what the current scope has to write before it commits.
+     * @param continues whether the method is known to make its changes after such a
+     * transaction
+     */
+    public Changes prepare(boolean continues) {
+        Scope scope = this.scopes.element();
+        // An inner transaction without changes, such as an audit record, is a side
+        // effect.
+        scope.carriesChanges = scope.obstacle == null
+                && (hasPending() || this.scopes.size() == 1 && (this.returned || !continues));
+        scope.obstacle = "that transaction is already being committed. Make the change earlier";
+        return scope.carriesChanges ? changes() : Changes.NONE;
+    }
+
+    public void committed() {
+        if (this.scopes.pop().carriesChanges) {
+            recordCommit();
+        }
+    }
+
+    public void rolledBack() {
+        restore(this.scopes.pop().start);
+        this.returned = false;
+    }
+
+    /**
+     * Return what remains to be committed after the method has returned.
+     * @param encoded the reply, or {@code null} if it is not known yet or is not stored
+     */
+    public Changes finish(byte @Nullable [] encoded) {
+        this.reply = encoded;
+        Changes rest = changes();
+        recordCommit();
+        return rest;
+    }
+
+    /**
+     * Drop the pending changes of a method that has thrown, and return what has to be
+     * committed instead.
+     * @param failure the encoded failure, or {@code null} if it is not stored
+     * @param repeatable whether a retry with the same key may execute the method again
+     */
+    public Changes fail(byte @Nullable [] failure, boolean repeatable) {
+        dropPending();
+        boolean usedUp = this.triggerRecorded && !this.tookEffect;
+        return switch (this.trigger) {
+            case Trigger.Key _ when !repeatable -> finish(failure);
+            case Trigger.Key(StateJournal.Admission.Execute call) when this.triggerRecorded ->
+                new Changes(null, null, List.of(), new KeyChange(call.key(), call.receipt(), true));
+            case Trigger.Delivery(StoredMessage message) when usedUp ->
+                new Changes(null, null, List.of(new MessageChange.Send(message)), null);
+            case Trigger.Alarm(Instant time) when usedUp ->
+                new Changes(null, new Assignment<@Nullable Instant>(time), List.of(), null);
+            case null, default -> Changes.NONE;
+        };
+    }
+
+    private void dropPending() {
+        restore(Mark.EMPTY);
+    }
+
+    private Changes changes() {
+        boolean clearsAlarm = this.trigger instanceof Trigger.Alarm && !this.triggerRecorded && this.alarm == null;
+        List<MessageChange> all = new ArrayList<>(this.messages);
+        StoredMessage consumed = messageToConsume();
+        if (consumed != null) {
+            all.addFirst(new MessageChange.Consume(consumed));
+        }
+        return new Changes(this.state, clearsAlarm ? new Assignment<@Nullable Instant>(null) : this.alarm, all,
+                keyToStore());
+    }
+
+    private @Nullable StoredMessage messageToConsume() {
+        return (this.trigger instanceof Trigger.Delivery(StoredMessage message) && !this.triggerRecorded) ? message
+                : null;
+    }
+
+    private @Nullable KeyChange keyToStore() {
+        return (this.trigger instanceof Trigger.Key(StateJournal.Admission.Execute call)
+                && !(this.triggerRecorded && Arrays.equals(this.reply, this.storedReply)))
+                        ? new KeyChange(call.key(), call.receipt().withReply(this.reply), false) : null;
+    }
+
+    private void recordCommit() {
+        this.tookEffect |= hasPending() || this.returned;
+        this.triggerRecorded = true;
+        this.storedReply = this.reply;
+        restore(Mark.EMPTY);
+    }
+
+    /**
+     * Return whether a part of the call has been committed, so that it must not be
+     * repeated.
+     */
+    public boolean hasCommitted() {
+        return this.triggerRecorded;
+    }
+
+    /**
+     * Return whether the child's changes, or the method's own transaction, have been
+     * committed.
+     */
+    public boolean hasTakenEffect() {
+        return this.tookEffect;
+    }
+
+    /**
+     * Return whether the call made changes after its first commit, so that a crash could
+     * separate them.
+     */
+    public boolean isSplit() {
+        return this.split;
+    }
+
+}

@@ -1,0 +1,59 @@
+-- Run entity-mysql.sql first.
+-- IDs must be compared exactly. MySQL and MariaDB have different names for that collation.
+set @processhub_collation = if(version() like '%MariaDB%', 'utf8mb4_nopad_bin', 'utf8mb4_0900_bin');
+
+set @processhub_ddl = concat('create table if not exists PROCESSHUB_KEY (
+    id varchar(64) not null,
+    hub_id varchar(255) not null,
+    arguments bigint not null,
+    reply longblob,
+    received_at bigint not null,
+    primary key (id),
+    index expiry (hub_id, received_at)
+) character set utf8mb4 collate ', @processhub_collation);
+prepare processhub_ddl from @processhub_ddl;
+execute processhub_ddl;
+deallocate prepare processhub_ddl;
+
+set @processhub_ddl = concat('create table if not exists PROCESSHUB_MESSAGE (
+    slot varchar(36) not null,
+    seq bigint not null auto_increment,
+    id varchar(36) not null,
+    hub_id varchar(255) not null,
+    sender varchar(512) not null,
+    receiver varchar(512) not null,
+    method longtext not null,
+    args longtext not null,
+    compensation longtext,
+    context longtext not null,
+    status varchar(16) not null,
+    attempts int not null,
+    last_error longtext,
+    sent_at bigint not null,
+    queue varchar(32) not null,
+    ready_at bigint not null,
+    inbox varchar(32),
+    due_at bigint not null,
+    retry_inbox varchar(32),
+    retry_at bigint not null,
+    poll_queue varchar(32),
+    poll_at bigint not null,
+    primary key (slot),
+    index queue (queue, ready_at, seq),
+    index inbox (inbox, due_at, seq),
+    index retry (retry_inbox, retry_at),
+    index poll (poll_queue, poll_at),
+    index seq (seq)
+) character set utf8mb4 collate ', @processhub_collation);
+prepare processhub_ddl from @processhub_ddl;
+execute processhub_ddl;
+deallocate prepare processhub_ddl;
+
+-- Running members begin to use the new tables when these columns exist.
+set @processhub_ddl = if(exists(select 1 from information_schema.columns where column_name = 'written_at'
+        and table_name = substring_index('PROCESSHUB_ENTITY', '.', -1)
+        and table_schema = if(locate('.', 'PROCESSHUB_ENTITY') > 0, substring_index('PROCESSHUB_ENTITY', '.', 1), database())),
+    'do 0', 'alter table PROCESSHUB_ENTITY add column last_error longtext, add column written_at bigint');
+prepare processhub_ddl from @processhub_ddl;
+execute processhub_ddl;
+deallocate prepare processhub_ddl;

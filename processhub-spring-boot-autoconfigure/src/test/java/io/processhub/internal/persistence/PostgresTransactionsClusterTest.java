@@ -1,0 +1,67 @@
+package io.processhub.internal.persistence;
+
+import java.util.List;
+
+import io.processhub.ChildCallException;
+import io.processhub.internal.persistence.Accounts.Refused;
+import io.processhub.support.PostgresServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.internal.persistence.Accounts.script;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+@Tag("extended")
+class PostgresTransactionsClusterTest extends DatabaseContracts {
+
+    @Override
+    String database() {
+        return closedAtEnd(PostgresServer.startOrSkip()).url();
+    }
+
+    @Test
+    void constraintThatFailsAtTheCommitRollsTheStateBackWithoutARestart() throws Refused {
+        this.cluster.jdbc().execute("create table deferred (id int unique deferrable initially deferred)");
+        AccountCluster.Handle account = this.cluster.create("durable");
+        String deposit = script((a) -> {
+            a.add(100);
+            a.jdbc().update("insert into deferred values (1)");
+        });
+        account.keyed("a").transactional(deposit);
+        assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> account.keyed("b").transactional(deposit))
+            .matches((ex) -> ex.reason() == ChildCallException.Reason.CHILD_THREW);
+        account.call().plain(script((a) -> a.add(1)));
+        account.assertState(100L, 1L);
+    }
+
+    @Test
+    void keyedWriteCostsUnderOneKilobyteOfLog() throws Exception {
+        assertKeyOutlasts(1500);
+    }
+
+    @Test
+    @Tag("long")
+    void keyIsHonoredAfterAHundredThousandCalls() throws Exception {
+        assertKeyOutlasts(100_000);
+    }
+
+    private void assertKeyOutlasts(int calls) throws Refused {
+        AccountCluster.Handle account = this.cluster.create("durable");
+        String increment = script((a) -> a.state()
+            .update(new Accounts.Entries(List.of(0L)),
+                    (old) -> new Accounts.Entries(List.of(old.amounts().getFirst() + 1))));
+        String position = "select pg_current_wal_insert_lsn() - '0/0'";
+        long before = this.cluster.jdbc().queryForObject(position, Long.class);
+        for (int i = 0; i <= calls; i++) {
+            account.keyed("k" + i).plain(increment);
+        }
+        long bytes = (this.cluster.jdbc().queryForObject(position, Long.class) - before) / calls;
+        System.out.println("Write-ahead log per keyed write: " + bytes + " bytes");
+        assertThat(bytes).isLessThan(1000);
+        assertThat(account.keyed("k0").plain(increment)).isEqualTo(1);
+        account.assertState(calls + 1L);
+        account.delete();
+    }
+
+}
