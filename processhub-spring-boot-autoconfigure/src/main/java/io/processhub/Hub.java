@@ -285,6 +285,40 @@ public interface Hub {
         }
 
         /**
+         * Return access to the stored states of an entity type.
+         * @param <S> the type of the state
+         * @param api an interface that exactly one entity type of this member implements
+         * @param stateType the class of the state
+         * @return the stored entities
+         */
+        default <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType) {
+            throw new UnsupportedOperationException("entities");
+        }
+
+        /**
+         * Return access to the stored states of a named entity type.
+         * @param <S> the type of the state
+         * @param type the value of the type's {@link HubProcess} annotation
+         * @param stateType the class of the state
+         * @return the stored entities
+         */
+        default <S> StoredEntities<S> entities(String type, Class<S> stateType) {
+            throw new UnsupportedOperationException("entities");
+        }
+
+        /**
+         * Watch the stored state of a child, which need not exist yet.
+         * @param <S> the type of the state
+         * @param id the ID of the child
+         * @param stateType the class of the state
+         * @param listener receives the states
+         * @return the watch, which the caller must close
+         */
+        default <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener) {
+            throw new UnsupportedOperationException("watch");
+        }
+
+        /**
          * Store a message.
          * @param message the message
          * @return the ID of the message

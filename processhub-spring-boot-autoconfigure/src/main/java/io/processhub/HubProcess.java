@@ -67,6 +67,14 @@ public @interface HubProcess {
     String idleTimeout() default "";
 
     /**
+     * How long an entity is retained after its last write, for example {@code "90d"}. It
+     * is then deleted, unless it has an alarm or a pending message. Property placeholders
+     * are resolved.
+     * @return the retention, or an empty string to retain entities forever
+     */
+    String retention() default "";
+
+    /**
      * Whether children of this type and their state are stored in the hub's durable
      * store. Has no effect unless {@code processhub.durability.store} is set.
      * @return {@code false} to keep them only in the cluster's memory

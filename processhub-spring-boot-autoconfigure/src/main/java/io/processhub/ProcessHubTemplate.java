@@ -258,6 +258,21 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     @Override
+    public <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType) {
+        return this.hub.calls().entities(api, stateType);
+    }
+
+    @Override
+    public <S> StoredEntities<S> entities(String type, Class<S> stateType) {
+        return this.hub.calls().entities(type, stateType);
+    }
+
+    @Override
+    public <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener) {
+        return this.hub.calls().watch(id, stateType, listener);
+    }
+
+    @Override
     public String send(HubMessage message) {
         return this.hub.calls().send(message);
     }

@@ -87,14 +87,15 @@ final class Architecture {
         table.put("event", List.of("", "runtime"));
         table.put("monitor", List.of("", "runtime"));
         table.put("persistence", List.of("", "protocol", "runtime", "json", "type", "state"));
+        table.put("query", table.get("persistence"));
         table.put("mailbox", with(table.get("persistence"), "monitor", "persistence"));
-        table.put("entity", with(table.get("mailbox"), "registry", "mailbox"));
+        table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
         table.put("message", with(table.get("entity"), "entity"));
         table.put("child", with(table.get("mailbox"), "restart", "mailbox", "entity"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "type", "event"));
         table.put("hub", with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "json", "type", "state",
-                "event", "monitor", "persistence", "mailbox", "entity", "message", "child", "call", "source"));
+                "event", "monitor", "persistence", "mailbox", "entity", "message", "query", "child", "call", "source"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime"));
         table.put("hazelcast.tls", List.of("", "runtime"));
         table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.tls"));
@@ -108,8 +109,8 @@ final class Architecture {
         table.put("schedule", List.of("", "protocol", "runtime", "type", "hub"));
         table.put("metrics", List.of("", "restart", "runtime", "type", "state", "monitor", "mailbox", "entity",
                 "message", "hub", "schedule"));
-        table.put("actuate",
-                List.of("", "restart", "runtime", "monitor", "entity", "message", "hub", "schedule", "metrics"));
+        table.put("actuate", List.of("", "restart", "runtime", "protocol", "monitor", "mailbox", "entity", "message",
+                "query", "hub", "schedule", "metrics"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));
         table.put("test", List.copyOf(table.keySet()));

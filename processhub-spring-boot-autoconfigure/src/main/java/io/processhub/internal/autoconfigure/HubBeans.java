@@ -231,6 +231,15 @@ public final class HubBeans {
     private @Nullable StateRows stateRows(List<String> entityTypes) {
         WriteMonitor monitor = get(DurableStores.class).monitor();
         if (hasCustomStore()) {
+            entityTypes.stream()
+                .filter((type) -> get(SpringChildTypes.class).retention(type) != null)
+                .findFirst()
+                .ifPresent((type) -> {
+                    throw new HubStartException(
+                            "Entity type '" + type
+                                    + "' has a retention, but a custom EntityStore cannot list its entities.",
+                            "Remove the retention, or set processhub.durability.store to jdbc.");
+                });
             return entityTypes.isEmpty() ? null
                     : new StateRows(dependency(
                             customStore(EntityStore.class, " and the entity types " + entityTypes + " are durable"),

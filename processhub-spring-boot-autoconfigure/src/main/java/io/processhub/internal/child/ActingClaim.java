@@ -110,6 +110,9 @@ public final class ActingClaim {
         if (this.resumed || claim.epoch() != this.start.epoch()) {
             created.expectEntry();
         }
+        if (this.host.types().retention(this.spec.type()) != null) {
+            created.stampWrites();
+        }
         return created;
     }
 

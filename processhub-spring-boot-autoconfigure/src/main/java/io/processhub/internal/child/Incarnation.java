@@ -19,6 +19,7 @@ import io.processhub.Claim;
 import io.processhub.Handover;
 import io.processhub.Role;
 import io.processhub.RoleAware;
+import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.entity.Passivation;
 import io.processhub.internal.entity.TimedChild;
 import io.processhub.internal.mailbox.CallResult;
@@ -191,9 +192,16 @@ public final class Incarnation implements TimedChild {
     private ChildMailbox newMailbox() {
         return new ChildMailbox(this.main, threads(name() + "/call"), this.context::isActive, this::fenced,
                 new Callee.Operations(this.gate, (theirs) -> this.acting.state().merge(theirs), this::delete,
-                        () -> this.host.deliveries().accept(key())),
+                        () -> this.host.deliveries().accept(key()), this::maintain),
                 this::returnCalls, (call) -> this.host.observer()
                     .handle(this.host.hubId(), this.context.spec(), call.method(), call.context()));
+    }
+
+    private void maintain(IncomingCall call) {
+        new EntityMaintenance(this.host.checkpoints().settings(), this.host.types()).execute(call, state(), () -> {
+            this.mailbox.close();
+            complete();
+        });
     }
 
     /** Return the idle timeout if this is an entity, otherwise null. */
@@ -646,11 +654,18 @@ public final class Incarnation implements TimedChild {
         if (suppressed != null) {
             log.warn("Entity {} could not be activated; its waiting calls fail{}", key(), suppressed, ex);
         }
+        state().discardBean();
+        state().recordError("activation", ex);
         List<IncomingCall> calls = this.mailbox.closeAfterFirstCall(FIRST_CALL);
         for (int i = 0; i < calls.size(); i++) {
             IncomingCall call = calls.get(i);
-            if (call.method().equals(ChildMethods.DELETE) && !call.isExpired()) {
-                deleteUnread(call);
+            Consumer<IncomingCall> repair = switch (call.method()) {
+                case ChildMethods.DELETE -> this::deleteUnread;
+                case ChildMethods.MAINTAIN -> this::maintain;
+                default -> null;
+            };
+            if (repair != null && !call.isExpired()) {
+                repair.accept(call);
                 returnCalls(calls.subList(i + 1, calls.size()));
                 break;
             }

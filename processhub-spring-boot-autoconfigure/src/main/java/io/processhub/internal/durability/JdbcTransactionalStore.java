@@ -21,6 +21,7 @@ import io.processhub.durability.DurableTables;
 import io.processhub.internal.runtime.ConditionalEntityStore.Expected;
 import io.processhub.internal.runtime.ConditionalEntityStore.Replace;
 import io.processhub.internal.runtime.ConditionalEntityStore.Write;
+import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.MessageChange;
 import io.processhub.internal.runtime.MessageStore;
@@ -107,6 +108,12 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public Duration keyRetention() {
         return this.settings.keyRetention();
+    }
+
+    @Override
+    public EntityCatalog catalog() {
+        return new JdbcEntityCatalog(this.executor, this.entityTable, this.keys.hubId(), isInstalled(),
+                this.settings.clock());
     }
 
     @Override

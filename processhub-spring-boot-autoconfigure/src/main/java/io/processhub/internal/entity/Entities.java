@@ -11,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,6 +29,7 @@ import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.AlarmIndex;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
@@ -61,12 +63,15 @@ public final class Entities {
 
     private final int backlogLimit;
 
+    private final EntityMaintenance maintenance;
+
     private final List<Poller> pollers = new CopyOnWriteArrayList<>();
 
     public Entities(MemberId self, Supplier<List<Member>> members, RegistryView view,
             Function<List<ChildSpec>, CompletableFuture<StartResult>> requests, ChildTypes types,
             StateSettings states) {
         this.self = self;
+        this.maintenance = new EntityMaintenance(states, types);
         this.members = members;
         this.view = view;
         this.requests = requests;
@@ -103,6 +108,19 @@ public final class Entities {
             .collect(Collectors.groupingBy(this.store::forType))
             .forEach((source, alarmed) -> this.pollers.add(new Poller(source, alarmed)));
         this.pollers.forEach((poller) -> polling.start("poll the alarms of passivated entities", poller));
+    }
+
+    /**
+     * Start deleting the entities whose retention has passed.
+     * @param upgraded whether all members record the times of their writes
+     */
+    public void startRetention(DueWork polling, ChildClient.Caller calls, BooleanSupplier upgraded) {
+        for (String type : this.types.names()) {
+            if (this.types.retention(type) instanceof Duration retention) {
+                polling.start("apply the retention of entity type '" + type + "'", new RetentionSweep(type, retention,
+                        this.maintenance, calls, () -> upgraded.getAsBoolean() && isPoller(type)));
+            }
+        }
     }
 
     /** Return the condition of the passivated entities' alarms that this member polls. */

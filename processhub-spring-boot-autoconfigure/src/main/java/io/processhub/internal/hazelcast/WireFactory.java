@@ -7,6 +7,7 @@ import io.processhub.hazelcast.map.NewerStateMergePolicy;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.StateBatch;
 import io.processhub.internal.hazelcast.map.DueAlarmPredicate;
+import io.processhub.internal.hazelcast.map.EntityScan;
 import io.processhub.internal.hazelcast.map.ReadIfDifferent;
 import io.processhub.internal.hazelcast.map.RegistryBackupProcessor;
 import io.processhub.internal.hazelcast.map.RegistryBucket;
@@ -38,6 +39,7 @@ public final class WireFactory implements DataSerializableFactory {
             case READ_IF_DIFFERENT -> new ReadIfDifferent();
             case STATE_KEY -> new StateKey();
             case DUE_ALARM_PREDICATE -> new DueAlarmPredicate(0);
+            case ENTITY_SCAN -> new EntityScan();
         };
     }
 

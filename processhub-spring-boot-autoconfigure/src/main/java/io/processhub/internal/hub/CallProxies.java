@@ -15,7 +15,10 @@ import io.processhub.Handover;
 import io.processhub.Hub;
 import io.processhub.HubMessage;
 import io.processhub.MemberId;
+import io.processhub.StateWatch;
+import io.processhub.StoredEntities;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.query.TypedEntities;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
@@ -69,6 +72,24 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                 Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
             .thenAccept((_) -> {
             });
+    }
+
+    @Override
+    public <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType) {
+        return entities(EntityKeys.type(entityKey(api, "any", CallOptions.defaults())), stateType);
+    }
+
+    @Override
+    public <S> StoredEntities<S> entities(String type, Class<S> stateType) {
+        if (!this.hub.isEntityType(type) && (this.types.names().contains(type) || !isKnownElsewhere(type))) {
+            throw new IllegalArgumentException("This hub has no entity type '" + type + "'.");
+        }
+        return new TypedEntities<>(this.hub.states(), this.hub.watches(), type, stateType);
+    }
+
+    @Override
+    public <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener) {
+        return this.hub.watches().watch(ChildKey.of(id), stateType, listener);
     }
 
     @Override

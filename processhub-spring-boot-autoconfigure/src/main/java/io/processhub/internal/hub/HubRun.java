@@ -50,6 +50,8 @@ import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.query.WatchNotifications;
+import io.processhub.internal.query.Watches;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
@@ -148,6 +150,8 @@ final class HubRun {
 
     private final MessageSender sender;
 
+    private final WatchNotifications notifications;
+
     private final MessagePoller messagePoller;
 
     /** The lowest protocol version of the nodes. */
@@ -186,7 +190,8 @@ final class HubRun {
      */
     HubRun(long number, HubSettings settings, Member self, Cluster cluster, RegistryMap map, StateSettings states,
             ChildTypes types, QuorumGuard guard, Arbiter arbiter, HubListener listener, ChildObserver observer,
-            ExecutionSettings execution) {
+            ExecutionSettings execution, Watches watches) {
+        this.notifications = new WatchNotifications(watches, cluster);
         this.hubId = settings.hubId();
         this.cluster = cluster;
         this.map = map;
@@ -227,6 +232,7 @@ final class HubRun {
         MonotonicClock clock = new MonotonicClock(cluster.time());
         this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
         Checkpoints checkpoints = new Checkpoints(states, listener::stateLost);
+        checkpoints.onWritten(this.notifications::written);
         ShutdownFlag leaving = new ShutdownFlag();
         this.threads = new ChildThreads(
                 new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls, guardedObserver,
@@ -348,6 +354,7 @@ final class HubRun {
         this.timer.add("fire alarms and passivate entities", this.childTimers);
         this.loop.start();
         this.entities.open(this.dueWork);
+        this.entities.startRetention(this.dueWork, this.calls, () -> this.protocol >= Message.TRANSACTION_PROTOCOL);
         if (this.store.database() != null) {
             this.dueWork.start("poll the stored messages", this.messagePoller);
         }
@@ -362,6 +369,7 @@ final class HubRun {
             // has no other way to find its children.
             Polling.await(this.coordinator.registry().synchronizer()::hasScanned, HANDSHAKE_TIMEOUT);
         }
+        this.timer.add("renew the watches", this.notifications);
         this.timer.add("start or remove schedules", this.schedules);
         LoadSampling sampling = this.ownership.distribution().loadSampling();
         if (sampling != null) {
@@ -536,6 +544,10 @@ final class HubRun {
         return this.delivery;
     }
 
+    WatchNotifications notifications() {
+        return this.notifications;
+    }
+
     MessageSender sender() {
         return this.sender;
     }
@@ -602,6 +614,7 @@ final class HubRun {
         public void nodesChanged(String self, List<String> nodes, int protocol) {
             HubRun.this.protocol = protocol;
             HubRun.this.store.protocolChanged(protocol);
+            notifications().nodesChanged(self, nodes, protocol);
             HubRun.this.maintenance.nodesChanged(nodes);
             post(new CoordinatorInput.NodesChanged(self, nodes, protocol));
         }
@@ -616,8 +629,10 @@ final class HubRun {
             switch (message) {
                 case Message.Hello hello -> {
                     HubRun.this.maintenance.introduced(hello.member().node());
+                    notifications().renewSoon();
                     post(new CoordinatorInput.Received(hello));
                 }
+                case Message.Watching watching -> notifications().receive(watching);
                 case CallMessage call -> calls().receive(call);
                 case Message.Operate command -> operatorCommands().receive(command);
                 case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);

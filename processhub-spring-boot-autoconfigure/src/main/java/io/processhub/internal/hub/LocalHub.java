@@ -27,6 +27,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.ChildThread;
@@ -36,6 +37,8 @@ import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.ScheduleKeys;
+import io.processhub.internal.query.StateReader;
+import io.processhub.internal.query.Watches;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.MachineFingerprint;
@@ -71,6 +74,10 @@ public final class LocalHub implements Hub {
 
     private final Calls calls;
 
+    private final StateReader reader;
+
+    private final Watches watches;
+
     private final SourceRefreshes refreshes;
 
     private volatile HubRun run;
@@ -95,9 +102,13 @@ public final class LocalHub implements Hub {
         this.cluster = cluster;
         this.types = types;
         this.states = states.store();
+        this.reader = new StateReader(states, types);
+        this.watches = new Watches(this.reader, (key) -> registry().find(key),
+                () -> isAlive() && run().coordinator().registry().firstSync().isComplete(),
+                (key) -> run().notifications().interestChanged(key));
         this.runs = (number) -> new HubRun(number, settings,
                 boot(settings, cluster, weight, labels, withSchedules(application, types)), cluster, map, states, types,
-                guard, arbiter, listener, observer, execution);
+                guard, arbiter, listener, observer, execution, this.watches);
         this.run = this.runs.apply(0);
         this.refreshes = new SourceRefreshes(this, cluster, this::sources);
     }
@@ -402,6 +413,20 @@ public final class LocalHub implements Hub {
      */
     public ExecutionMonitor monitor() {
         return this.run.threads().monitor();
+    }
+
+    public StateReader states() {
+        return this.reader;
+    }
+
+    public Watches watches() {
+        return this.watches;
+    }
+
+    /** Replace the state of an entity, whether it is active, passivated or unreadable. */
+    public CompletableFuture<EntityMaintenance.Result> replaceState(ChildKey entity,
+            EntityMaintenance.Replacement replacement) {
+        return EntityMaintenance.request(this.run.calls(), entity, replacement);
     }
 
     public MessageDelivery messages() {

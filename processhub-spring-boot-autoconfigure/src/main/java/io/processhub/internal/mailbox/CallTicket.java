@@ -120,6 +120,12 @@ final class CallTicket {
         }
     }
 
+    void recordError(String operation, Throwable thrown) {
+        if (this.state != null) {
+            this.state.recordError(operation, thrown);
+        }
+    }
+
     boolean wasDeniedConnection(Object bean, Throwable thrown) {
         UnitOfWork work = this.unit;
         return work != null && work.wasDeniedConnection(bean, thrown);

@@ -73,8 +73,10 @@ public final class Callee {
      * @param merge merges a serialized state into the bean's state
      * @param delete deletes the entity that the bean represents
      * @param deliver makes the child execute its stored messages
+     * @param maintain executes and answers a request to repair or expire the entity
      */
-    public record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable delete, Runnable deliver) {
+    public record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable delete, Runnable deliver,
+            Consumer<IncomingCall> maintain) {
     }
 
     /**
@@ -93,6 +95,7 @@ public final class Callee {
                     : DeclaredExceptions.write(thrown, DeclaredExceptions.of(this.target.method()), this.json);
             if (declared == null || !this.expectsDeclared) {
                 CallFailures.log(this.key, this.method, thrown);
+                this.ticket.recordError(this.method, thrown);
             }
             this.ticket.rollBack(declared != null);
             return finish(new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
@@ -122,6 +125,10 @@ public final class Callee {
     @Nullable Throwable execute(IncomingCall call) {
         if (call.replies() instanceof LocalTask task) {
             return run(task, call.key());
+        }
+        if (call.method().equals(ChildMethods.MAINTAIN)) {
+            this.operations.maintain().accept(call);
+            return null;
         }
         if (call.method().equals(ChildMethods.DELIVER)) {
             this.operations.gate().touch();
@@ -178,6 +185,9 @@ public final class Callee {
         CallTicket ticket = this.operations.gate().ticket();
         ticket.begin(task.operation(), isConcurrent());
         Throwable thrown = task.run(key, this.bean, ticket);
+        if (thrown != null) {
+            ticket.recordError(task.operation(), thrown);
+        }
         try {
             ticket.confirm();
             return thrown;

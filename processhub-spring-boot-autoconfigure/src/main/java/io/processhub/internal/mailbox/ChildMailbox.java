@@ -105,6 +105,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         this(main, threads, active, restart,
                 new Callee.Operations(new ReplyGate(() -> null, InstantSource.system()), merging, () -> {
                 }, () -> {
+                }, (_) -> {
                 }), returnedCalls, callObserver);
     }
 

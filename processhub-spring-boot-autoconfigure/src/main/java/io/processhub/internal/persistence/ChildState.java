@@ -24,6 +24,7 @@ import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.LogRateLimiter;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCopy;
+import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.runtime.StateRow;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.runtime.TransactionalStore;
@@ -86,6 +87,8 @@ public final class ChildState {
     private volatile long newOrigin;
 
     private volatile boolean resumed;
+
+    private volatile boolean stampsWrites;
 
     private volatile boolean hasRun;
 
@@ -185,7 +188,7 @@ public final class ChildState {
         return restored != null;
     }
 
-    private ConfirmedWrites openJournal(boolean read) throws InterruptedException {
+    private ConfirmedWrites openJournal(boolean strict) throws InterruptedException {
         StateCopy opened = open();
         if (opened.discarded()) {
             this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
@@ -196,8 +199,9 @@ public final class ChildState {
         this.startedEmpty.set(this.resumed && unwritten == null && opened.bytes() == null
                 && opened.lineage().origin() >= this.newOrigin);
         reportLoss();
+        byte[] stored = (unwritten != null) ? unwritten : opened.bytes();
         ConfirmedWrites confirmed = new ConfirmedWrites(this.claim.key(),
-                journal(!read ? null : (unwritten != null) ? unwritten : opened.bytes()), lane, this.owner,
+                journal(strict ? stored : StateEnvelope.salvage(stored).encode()), lane, this.owner,
                 this.checkpoints.entities().saveTimeout(), this::abandon);
         this.writes = confirmed;
         return confirmed;
@@ -207,8 +211,29 @@ public final class ChildState {
         StateRow opened = this.store.row();
         TransactionalStore database = database();
         this.row = opened;
-        return (opened != null && database != null)
-                ? new StateJournal(stored, database.keyRetention(), opened::isCompact) : new StateJournal(stored);
+        if (opened != null && database != null) {
+            return new StateJournal(stored, database.keyRetention(), opened::isCompact);
+        }
+        StateJournal journal = new StateJournal(stored);
+        if (this.stampsWrites) {
+            journal.stampWrites(this.checkpoints.entities().clock()::millis);
+        }
+        return journal;
+    }
+
+    /**
+     * Record the time of each write, for the retention. Called before the state is
+     * loaded.
+     */
+    public void stampWrites() {
+        this.stampsWrites = true;
+    }
+
+    /** Store an error for operators, if this is a durable entity. */
+    public void recordError(String operation, Throwable failure) {
+        if (this.row != null && ChildTraits.of(key()).stateOutlivesRecord()) {
+            this.checkpoints.recordError(key(), operation + ": " + FailureText.withRoot(failure));
+        }
     }
 
     public ChildKey key() {
@@ -606,10 +631,34 @@ public final class ChildState {
      * @throws ChildStateException if the deletion is not confirmed
      */
     public void deleteUnread() throws InterruptedException {
-        ConfirmedWrites loaded = this.writes;
-        ConfirmedWrites used = (loaded != null) ? loaded : openJournal(false);
+        ConfirmedWrites used = openForRepair();
         delete();
         used.confirm();
+    }
+
+    /** Return the writer, loading the state even if the child could not start. */
+    public ConfirmedWrites openForRepair() throws InterruptedException {
+        ConfirmedWrites loaded = this.writes;
+        return (loaded != null) ? loaded : openJournal(false);
+    }
+
+    /**
+     * Record that the bean could not be initialized, so that its fields are never stored.
+     */
+    public void discardBean() {
+        this.binding = null;
+    }
+
+    /**
+     * Record an operator's state for the next confirmed write, and block all further
+     * writes.
+     */
+    public void replace(byte[] state) {
+        stage((journal) -> {
+            journal.save(state);
+            this.sealed = true;
+            discardBean();
+        });
     }
 
     /**

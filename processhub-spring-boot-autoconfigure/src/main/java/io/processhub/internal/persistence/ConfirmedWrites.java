@@ -131,7 +131,7 @@ public final class ConfirmedWrites {
                     return this.journal.admit(call, stored, now);
                 }
                 if (!call.transactional()) {
-                    this.journal.stageKeys();
+                    this.journal.requireWrite();
                 }
             }
             // A key has left the journal before the query could see it.

@@ -40,7 +40,7 @@ public final class EntityKeys {
      * @throws IllegalArgumentException if the ID is blank or too long
      */
     public static ChildKey of(String type, String id) {
-        String prefix = PREFIX + type + "/";
+        String prefix = prefixOf(type);
         int limit = ChildKey.MAX_LENGTH - prefix.length();
         if (id == null || id.isBlank() || id.length() > limit) {
             throw new IllegalArgumentException(
@@ -56,6 +56,16 @@ public final class EntityKeys {
 
     public static String type(ChildKey key) {
         return key.value().substring(PREFIX.length(), key.value().indexOf('/', PREFIX.length()));
+    }
+
+    /** Return the beginning of the child IDs of a type's entities. */
+    public static String prefixOf(String type) {
+        return PREFIX + type + "/";
+    }
+
+    /** Return the ID by which callers address an entity. */
+    public static String id(ChildKey key) {
+        return key.value().substring(prefixOf(type(key)).length());
     }
 
     /** Return the spec that activates an entity. */

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * A message between members. Messages may be lost, delayed, duplicated or reordered, so
  * correctness never depends on the delivery of a single message.
  */
-public sealed interface Message
-        permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse, Message.MoveChild,
-        Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
-        Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
-        Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, VotingMessage, CallMessage {
+public sealed interface Message permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse,
+        Message.MoveChild, Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren,
+        Message.ChildrenPrepared, Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest,
+        Message.SyncRequest, Message.SyncEnd, Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled,
+        Message.Watching, VotingMessage, CallMessage {
 
     /**
      * The protocol version of this release. Increase it for any behavior or message that
@@ -297,6 +297,19 @@ public sealed interface Message
 
     /** Signals that all records for a {@link SyncRequest} have been sent. */
     record SyncEnd() implements Message {
+    }
+
+    /**
+     * Exchanges the subscriptions to states between two nodes.
+     *
+     * @param node the sender
+     * @param watched children that the sender watches
+     * @param ended children that the sender no longer watches
+     * @param changed children that the receiver watches, and whose states may have
+     * changed
+     */
+    record Watching(String node, List<ChildKey> watched, List<ChildKey> ended,
+            List<ChildKey> changed) implements Message {
     }
 
 }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * A state without an alarm or replies is stored unchanged, as in earlier versions.
  * Otherwise the bytes are: {@link #MAGIC}, the alarm time, {@link #evictedUpTo}, the
  * state, and the replies from oldest to newest. The identities and argument hashes of the
- * replies follow at the end, where earlier versions ignore them.
+ * replies, and the time of the write, may follow at the end, where earlier versions
+ * ignore them.
  */
 public final class StateEnvelope {
 
@@ -56,6 +57,8 @@ public final class StateEnvelope {
     private final SequencedMap<UUID, Receipt> receipts = new LinkedHashMap<>(0);
 
     private long receiptBytes;
+
+    private long writtenAt;
 
     /**
      * The record of a call with an idempotency key.
@@ -124,11 +127,37 @@ public final class StateEnvelope {
                             receipt.identity(), in.readLong()));
                 }
             }
+            envelope.writtenAt = (in.available() > 0) ? in.readLong() : 0;
             return envelope;
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }
+    }
+
+    /**
+     * Read stored bytes for an operator. Truncated ones are treated as an unreadable
+     * state.
+     */
+    public static StateEnvelope salvage(byte @Nullable [] stored) {
+        try {
+            return decode(stored);
+        }
+        catch (UncheckedIOException ex) {
+            return of(stored, alarmOf(stored));
+        }
+    }
+
+    /**
+     * Return the time of the last write, or 0. Only an entity with a retention and
+     * without a row records it.
+     */
+    public long writtenAt() {
+        return this.writtenAt;
+    }
+
+    public void setWrittenAt(long time) {
+        this.writtenAt = time;
     }
 
     /** Return an envelope without receipts. */
@@ -200,7 +229,8 @@ public final class StateEnvelope {
                 out.writeLong(entry.getValue().receivedAt());
                 write(out, entry.getValue().reply());
             }
-            if (this.receipts.values().stream().anyMatch((receipt) -> receipt.identity() != null)) {
+            if (this.writtenAt != 0
+                    || this.receipts.values().stream().anyMatch((receipt) -> receipt.identity() != null)) {
                 writeIdentities(out);
             }
         }
@@ -219,10 +249,13 @@ public final class StateEnvelope {
                 out.writeLong(identity.getLeastSignificantBits());
             }
         }
-        if (this.receipts.values().stream().anyMatch((receipt) -> receipt.arguments() != 0)) {
+        if (this.writtenAt != 0 || this.receipts.values().stream().anyMatch((receipt) -> receipt.arguments() != 0)) {
             for (Receipt receipt : this.receipts.values()) {
                 out.writeLong(receipt.arguments());
             }
+        }
+        if (this.writtenAt != 0) {
+            out.writeLong(this.writtenAt);
         }
     }
 
@@ -234,7 +267,7 @@ public final class StateEnvelope {
     }
 
     private boolean hasOnlyState() {
-        return this.alarm == NONE && this.receipts.isEmpty() && this.evictedUpTo == NONE;
+        return this.alarm == NONE && this.receipts.isEmpty() && this.evictedUpTo == NONE && this.writtenAt == 0;
     }
 
     /** Return whether there is neither a state nor an alarm. */
@@ -248,6 +281,7 @@ public final class StateEnvelope {
         this.evictedUpTo = NONE;
         this.receipts.clear();
         this.receiptBytes = 0;
+        this.writtenAt = 0;
     }
 
     public byte @Nullable [] state() {

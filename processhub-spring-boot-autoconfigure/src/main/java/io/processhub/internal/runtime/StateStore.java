@@ -1,7 +1,10 @@
 package io.processhub.internal.runtime;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
@@ -126,6 +129,26 @@ public interface StateStore {
      */
     default @Nullable StoredState peek(ChildKey key) {
         return null;
+    }
+
+    /** Read several states as {@link #peek} does. */
+    default Map<ChildKey, StoredState> peekAll(Collection<ChildKey> keys) {
+        Map<ChildKey, StoredState> found = new HashMap<>();
+        keys.forEach((key) -> found.compute(key, (_, _) -> peek(key)));
+        return found;
+    }
+
+    /**
+     * Return the catalog of this store's entities, or {@code null} if it cannot list
+     * them.
+     */
+    default @Nullable EntityCatalog catalog() {
+        return null;
+    }
+
+    /** Return the store for the types that are not durable. */
+    default StateStore nonDurable() {
+        return this;
     }
 
     /** Return the store for the children of a type. */

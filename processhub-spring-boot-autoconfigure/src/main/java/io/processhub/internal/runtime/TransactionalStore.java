@@ -60,6 +60,8 @@ public interface TransactionalStore {
 
     MessageStore messages();
 
+    EntityCatalog catalog();
+
     /** Identifies an idempotency key of the child that a row belongs to. */
     record KeyId(ChildKey row, UUID key) {
     }

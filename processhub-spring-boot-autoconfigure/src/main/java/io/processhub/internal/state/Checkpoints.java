@@ -39,6 +39,8 @@ public final class Checkpoints {
 
     private final StateCodec bytes;
 
+    private final LastErrors lastErrors = new LastErrors();
+
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_WRITES, true);
 
     private final Map<ChildKey, CheckpointWriter> retained = new ConcurrentHashMap<>();
@@ -73,6 +75,15 @@ public final class Checkpoints {
         this.losses = losses;
         this.settings = settings;
         this.bytes = new StateCodec(settings.serializer(), settings.maxStateSize());
+    }
+
+    public StateSettings settings() {
+        return this.settings;
+    }
+
+    /** Store an error of a durable entity for operators. Never blocks. */
+    public void recordError(ChildKey key, String error) {
+        this.lastErrors.record(store(), key, entities().clock().instant() + " " + error);
     }
 
     public StateStore store() {

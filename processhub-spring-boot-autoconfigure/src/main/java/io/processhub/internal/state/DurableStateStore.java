@@ -1,6 +1,7 @@
 package io.processhub.internal.state;
 
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import io.processhub.internal.runtime.Attachments;
 import io.processhub.internal.runtime.ConditionalEntityStore;
 import io.processhub.internal.runtime.ConditionalEntityStore.Expected;
 import io.processhub.internal.runtime.ConditionalEntityStore.Write;
+import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
@@ -171,6 +173,28 @@ public final class DurableStateStore implements StateStore {
                             new Attachments(Map.of(), List.of(), true))));
                 }
             }, Threads.virtual("processhub-forget")::start);
+    }
+
+    @Override
+    public Map<ChildKey, StoredState> peekAll(Collection<ChildKey> keys) {
+        if (this.rows == null || !(this.rows.entities() instanceof ConditionalEntityStore store)) {
+            return StateStore.super.peekAll(keys);
+        }
+        Predicate<ChildKey> inRow = (key) -> ChildTraits.of(key).stateOutlivesRecord();
+        Map<ChildKey, StoredState> found = StateStore.super.peekAll(keys.stream().filter(inRow.negate()).toList());
+        store.read(keys.stream().filter(inRow).toList())
+            .forEach((key, entry) -> found.compute(key, (_, _) -> StateRows.stateOf(entry)));
+        return found;
+    }
+
+    @Override
+    public @Nullable EntityCatalog catalog() {
+        return (database() instanceof TransactionalStore database) ? database.catalog() : null;
+    }
+
+    @Override
+    public StateStore nonDurable() {
+        return this.nonDurable;
     }
 
     @Override

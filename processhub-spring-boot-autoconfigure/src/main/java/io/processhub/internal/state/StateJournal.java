@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.processhub.internal.runtime.Attachments;
@@ -74,6 +75,8 @@ public final class StateJournal {
     private boolean unwrittenReceipts;
 
     private Receipts receipts;
+
+    private LongSupplier writeTime = () -> 0;
 
     private final BooleanSupplier compact;
 
@@ -277,8 +280,8 @@ public final class StateJournal {
         return this.receipts.retainsAllAfter(count);
     }
 
-    /** Require a confirmed write of the keys of calls that have saved nothing. */
-    public void stageKeys() {
+    /** Require a confirmed write although nothing was saved. */
+    public void requireWrite() {
         this.staged = true;
     }
 
@@ -354,7 +357,13 @@ public final class StateJournal {
         return encode();
     }
 
+    /** Record the time of each write within the written bytes. */
+    public void stampWrites(LongSupplier time) {
+        this.writeTime = time;
+    }
+
     private byte[] encode() {
+        this.envelope.setWrittenAt(this.deleted ? 0 : this.writeTime.getAsLong());
         this.unwrittenReceipts = false;
         return content();
     }

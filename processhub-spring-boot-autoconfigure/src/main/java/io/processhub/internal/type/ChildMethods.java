@@ -42,6 +42,12 @@ public final class ChildMethods {
     /** The method ID of the call that makes a child read its stored messages. */
     public static final String DELIVER = "#deliver";
 
+    /**
+     * The method ID of the call that replaces an entity's state, or deletes it after its
+     * retention.
+     */
+    public static final String MAINTAIN = "#maintain";
+
     private static final PerTypeCache<ChildMethods> KNOWN = new PerTypeCache<>(ChildMethods::new);
 
     private final ResolvableType type;

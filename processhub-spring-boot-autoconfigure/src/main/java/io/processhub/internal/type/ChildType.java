@@ -37,10 +37,11 @@ import org.springframework.core.ResolvableType;
  * @param annotation the bean's annotation
  * @param idleTimeout the idle timeout of an entity type, otherwise null
  * @param stateType the value type of the bean's {@code State}, or null if it has none
+ * @param retention the retention of an entity type, or null if it has none
  */
 record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
         ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
-        @Nullable Type stateType) {
+        @Nullable Type stateType, @Nullable Duration retention) {
 
     /**
      * Validate a bean definition and create its child type.
@@ -78,7 +79,19 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         }
         ResolvableType declared = declared(beanName, type, beans);
         return new ChildType(name, beanName, type, declared, argsTypeOf(declared), beans, annotation,
-                idleTimeout(annotation, type, beans), stateType(beanName, type, beans));
+                idleTimeout(annotation, type, beans), stateType(beanName, type, beans),
+                retention(annotation, type, beans));
+    }
+
+    private static @Nullable Duration retention(HubProcess annotation, Class<?> type,
+            ConfigurableListableBeanFactory beans) {
+        String subject = "Child type '" + annotation.value() + "': " + type.getName();
+        if (!annotation.retention().isEmpty() && annotation.idleTimeout().isEmpty()) {
+            throw new HubStartException(subject + " has a retention but is not an entity type.",
+                    "Add an idleTimeout, or remove the retention.");
+        }
+        return annotation.retention().isEmpty() ? null
+                : duration(annotation.retention(), 36_500, subject + " has an invalid retention: ", beans);
     }
 
     static @Nullable Type stateType(String beanName, Class<?> type, ConfigurableListableBeanFactory beans) {
@@ -105,17 +118,21 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         if (annotation.value().contains("/")) {
             throw new HubStartException(subject + " has a slash in its name.", "Choose a name without a slash.");
         }
+        return duration(annotation.idleTimeout(), 365, subject + " has an invalid idleTimeout: ", beans);
+    }
+
+    private static Duration duration(String value, int maxDays, String problem, ConfigurableListableBeanFactory beans) {
         try {
-            String text = String.valueOf(beans.resolveEmbeddedValue(annotation.idleTimeout())).strip();
+            String text = String.valueOf(beans.resolveEmbeddedValue(value)).strip();
             Duration timeout = DurationStyle.detectAndParse(text);
-            if (text.matches("[-+]?\\d+") || !timeout.isPositive() || timeout.toDays() > 365) {
+            if (text.matches("[-+]?\\d+") || !timeout.isPositive() || timeout.toDays() > maxDays) {
                 throw new IllegalArgumentException("'" + text + "' has no unit or is out of range");
             }
             return timeout;
         }
         catch (IllegalArgumentException ex) {
-            throw new HubStartException(subject + " has an invalid idleTimeout: " + ex.getMessage() + ".",
-                    "Specify a positive duration of at most 365 days with a unit, such as 10m.", ex);
+            throw new HubStartException(problem + ex.getMessage() + ".",
+                    "Specify a positive duration of at most " + maxDays + " days with a unit, such as 10m.", ex);
         }
     }
 

@@ -110,6 +110,11 @@ public interface ChildTypes {
         return null;
     }
 
+    /** Return the retention of an entity type, or null if it has none. */
+    default @Nullable Duration retention(String type) {
+        return null;
+    }
+
     /** Return the entity types that implement an interface. */
     default List<String> entityTypes(Class<?> api) {
         return List.of();

@@ -371,6 +371,12 @@ public final class SpringChildTypes
     }
 
     @Override
+    public @Nullable Duration retention(String type) {
+        ChildType known = this.types.get(type);
+        return (known != null) ? known.retention() : null;
+    }
+
+    @Override
     public boolean hasAlarms(String type) {
         ChildType known = this.types.get(type);
         return known != null && known.hasAlarms();

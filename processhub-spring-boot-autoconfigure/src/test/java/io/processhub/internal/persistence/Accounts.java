@@ -39,7 +39,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @Import({ Accounts.Durable.class, Accounts.InMemory.class, Accounts.Ordinary.class, Accounts.Running.class,
-        Accounts.Parallel.class, Accounts.Stateless.class, Accounts.Env.class })
+        Accounts.Parallel.class, Accounts.Stateless.class, Accounts.Expiring.class, Accounts.ExpiringInMemory.class,
+        Accounts.Env.class })
 public class Accounts {
 
     private static final Map<String, Script> scripts = new ConcurrentHashMap<>();
@@ -214,6 +215,24 @@ public class Accounts {
     static class Parallel extends Bean {
 
         Parallel(State<Entries> state, ChildContext<Void> child, Env env) {
+            super(state, child, env);
+        }
+
+    }
+
+    @HubProcess(value = "expiring", idleTimeout = "1m", retention = "10d")
+    static class Expiring extends Bean {
+
+        Expiring(State<Entries> state, ChildContext<Void> child, Env env) {
+            super(state, child, env);
+        }
+
+    }
+
+    @HubProcess(value = "expiring-memory", idleTimeout = "1m", retention = "10d", durable = false)
+    static class ExpiringInMemory extends Bean {
+
+        ExpiringInMemory(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
         }
 

@@ -54,4 +54,13 @@ abstract class DatabaseContracts {
 
     }
 
+    @Nested
+    class Queries extends QueryContract {
+
+        Queries() {
+            super(DatabaseContracts.this.cluster);
+        }
+
+    }
+
 }

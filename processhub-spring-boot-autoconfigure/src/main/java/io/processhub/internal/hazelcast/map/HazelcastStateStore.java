@@ -20,6 +20,7 @@ import com.hazelcast.core.IndeterminateOperationStateException;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.runtime.AlarmIndex;
+import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.runtime.Lineage;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
@@ -145,6 +146,11 @@ public final class HazelcastStateStore implements StateStore {
     @Override
     public @Nullable StoredState peek(ChildKey key) {
         return this.map.get(key);
+    }
+
+    @Override
+    public EntityCatalog catalog() {
+        return this.map;
     }
 
     @Override

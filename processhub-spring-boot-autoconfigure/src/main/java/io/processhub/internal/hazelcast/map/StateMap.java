@@ -2,6 +2,7 @@ package io.processhub.internal.hazelcast.map;
 
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -10,10 +11,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.IntConsumer;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
 import com.hazelcast.partition.PartitionService;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.runtime.AlarmIndex;
+import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.runtime.StateCommand;
 import io.processhub.internal.runtime.StateCopy;
 import io.processhub.internal.runtime.StateQueue;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Executes the batches of a {@link StateQueue} on the state map, and waits for the
  * backups.
  */
-final class StateMap {
+final class StateMap implements EntityCatalog {
 
     private final HazelcastInstance hazelcast;
 
@@ -60,6 +63,30 @@ final class StateMap {
     @Nullable StoredState get(ChildKey child) {
         StateEntry entry = this.hazelcast.<StateKey, StateEntry>getMap(this.name).get(new StateKey(child));
         return (entry != null) ? entry.state() : null;
+    }
+
+    @Override
+    public @Nullable Listed find(ChildKey key) {
+        return (get(key) instanceof StoredState stored) ? Listed.of(key, stored.bytes()) : null;
+    }
+
+    @Override
+    public List<Listed> list(Range range) {
+        return listForExpiry(range, Long.MAX_VALUE);
+    }
+
+    @Override
+    public List<Listed> listForExpiry(Range range, long writtenBefore) {
+        IMap<StateKey, StateEntry> map = this.hazelcast.getMap(this.name);
+        List<StateKey> keys = map.aggregate(new EntityScan(range, writtenBefore))
+            .stream()
+            .map((key) -> new StateKey(ChildKey.of(key)))
+            .toList();
+        Map<StateKey, StateEntry> entries = map.getAll(new HashSet<>(keys));
+        return keys.stream()
+            .map((key) -> Listed.of(key.child(),
+                    (entries.get(key) instanceof StateEntry entry) ? entry.state().bytes() : null))
+            .toList();
     }
 
     AlarmIndex openAlarmIndex() {

@@ -26,7 +26,7 @@ final class TypeNumbers {
             Message.Digest.class, Message.GossipRecords.class, Message.Load.class, Message.PrepareChildren.class,
             Message.ChildrenPrepared.class, Message.Arrived.class, Message.MoveChild.class, Message.Rebalance.class,
             Message.SyncRequest.class, Message.SyncEnd.class, Message.Operate.class, Message.Refresh.class,
-            Message.Takeovers.class, Message.PollSource.class, Message.SourcePolled.class), 50,
+            Message.Takeovers.class, Message.PollSource.class, Message.SourcePolled.class, Message.Watching.class), 50,
             List.of(VotingMessage.LeaseRequest.class, VotingMessage.LeaseResponse.class,
                     VotingMessage.GrantRequest.class, VotingMessage.GrantResponse.class,
                     VotingMessage.GrantWithdrawal.class, VotingMessage.TableRequest.class,

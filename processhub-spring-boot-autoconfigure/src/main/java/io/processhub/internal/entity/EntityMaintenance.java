@@ -1,0 +1,137 @@
+package io.processhub.internal.entity;
+
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+import io.processhub.ChildCallException;
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
+import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.IncomingCall;
+import io.processhub.internal.persistence.ChildState;
+import io.processhub.internal.persistence.ConfirmedWrites;
+import io.processhub.internal.persistence.UnitOfWork;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.query.StateReader;
+import io.processhub.internal.runtime.EntityCatalog;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.runtime.TransactionalStore;
+import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.type.ChildClient;
+import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.ChildTypes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the state of an entity, or deletes one whose retention has passed. This is
+ * done by a call to the entity, so that no instance can overwrite the result or keep the
+ * old state. It needs no bean, and therefore also works if the activation fails.
+ */
+public record EntityMaintenance(StateSettings settings, ChildTypes types) {
+
+    private static final ChildClient.Signature SIGNATURE = new ChildClient.Signature(ChildMethods.MAINTAIN,
+            new Type[] { Replacement.class }, Result.class);
+
+    /**
+     * An operator's new state.
+     *
+     * @param revision the {@link #revisionOf revision} of the state that the operator has
+     * seen
+     */
+    public record Replacement(String revision, String json) {
+    }
+
+    /** How a request has ended. */
+    public enum Outcome {
+
+        DONE, CHANGED, INVALID
+
+    }
+
+    /** An outcome, and why the replacement is invalid. */
+    public record Result(Outcome outcome, String problem) {
+    }
+
+    /** Return a text that changes whenever a state does. */
+    public static String revisionOf(byte @Nullable [] state) {
+        return TextDigest.hex("state", (state != null) ? new String(state, StandardCharsets.ISO_8859_1) : "");
+    }
+
+    /** Request a replacement or, if it is null, the expiry of an entity. */
+    public static CompletableFuture<Result> request(ChildClient.Caller calls, ChildKey key,
+            @Nullable Replacement replacement) {
+        return calls.call(key, SIGNATURE, new @Nullable Object[] { replacement }, ChildClient.TIMEOUT)
+            .thenApply((result) -> (Result) Objects.requireNonNull(result));
+    }
+
+    /**
+     * Execute a request on the entity's member.
+     * @param end ends the instance, whose bean has become outdated
+     */
+    public void execute(IncomingCall call, ChildState state, Runnable end) {
+        try {
+            ConfirmedWrites writes = state.openForRepair();
+            Result result = UnitOfWork.within(state, (unit) -> {
+                unit.lock();
+                state.exportAndAwait();
+                return (call.args().values(SIGNATURE.parameters())[0] instanceof Replacement replacement)
+                        ? replace(state, writes, replacement) : expire(state);
+            });
+            writes.confirm();
+            if (result.outcome() == Outcome.DONE) {
+                end.run();
+            }
+            call.reply(CallResult.written(result, Result.class, call.args().json()));
+        }
+        catch (InterruptedException | RuntimeException ex) {
+            call.fail(ChildCallException.Reason.CHILD_STOPPED,
+                    "the change was not confirmed: " + FailureText.withRoot(ex));
+        }
+    }
+
+    private Result replace(ChildState state, ConfirmedWrites writes, Replacement replacement) {
+        byte[] valid;
+        try {
+            valid = new StateReader(this.settings, this.types).validate(state.key(),
+                    replacement.json().getBytes(StandardCharsets.UTF_8));
+        }
+        catch (ChildStateException ex) {
+            return new Result(Outcome.INVALID, String.valueOf(ex.getMessage()));
+        }
+        if (!writes.read((journal) -> revisionOf(journal.state())).equals(replacement.revision())) {
+            return new Result(Outcome.CHANGED, "");
+        }
+        state.replace(valid);
+        return new Result(Outcome.DONE, "");
+    }
+
+    private Result expire(ChildState state) {
+        EntityCatalog.Listed stored = new StateReader(this.settings, this.types).find(state.key());
+        if (stored == null || !mayExpire(stored)) {
+            return new Result(Outcome.CHANGED, "");
+        }
+        if (stored.writtenAt() == 0) {
+            // The retention of an entity from before that setting begins now.
+            state.stage(StateJournal::requireWrite);
+            return new Result(Outcome.CHANGED, "");
+        }
+        state.delete();
+        return new Result(Outcome.DONE, "");
+    }
+
+    /** Return whether an entity has no recent write, no alarm and no pending message. */
+    boolean mayExpire(EntityCatalog.Listed entity) {
+        Duration retention = this.types.retention(EntityKeys.type(entity.key()));
+        TransactionalStore database = this.settings.store().database();
+        return retention != null && entity.alarm() == null
+                && entity.writtenAt() < this.settings.entities().clock().millis() - retention.toMillis()
+                && (database == null || !database.isInstalled()
+                        || database.messages().countDue(entity.key(), Long.MAX_VALUE, 1) == 0);
+    }
+
+}

@@ -1,0 +1,74 @@
+package io.processhub.internal.entity;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Gatherers;
+
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.EntityCatalog;
+import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.type.ChildClient;
+
+/**
+ * Walks through the entities of one type, a page per poll, and requests the expiry of
+ * those that are due.
+ */
+final class RetentionSweep implements DueWork.Source {
+
+    private static final int PAGE = 500;
+
+    private static final int CONCURRENT_REQUESTS = 50;
+
+    private static final Duration MAX_PAUSE = Duration.ofHours(1);
+
+    private final String type;
+
+    private final Duration retention;
+
+    private final EntityMaintenance maintenance;
+
+    private final ChildClient.Caller calls;
+
+    private final BooleanSupplier responsible;
+
+    private String after = "";
+
+    private Instant nextPass = Instant.MIN;
+
+    RetentionSweep(String type, Duration retention, EntityMaintenance maintenance, ChildClient.Caller calls,
+            BooleanSupplier responsible) {
+        this.type = type;
+        this.retention = retention;
+        this.maintenance = maintenance;
+        this.calls = calls;
+        this.responsible = responsible;
+    }
+
+    @Override
+    public void poll() {
+        StateSettings settings = this.maintenance.settings();
+        Instant now = settings.entities().clock().instant();
+        if (now.isBefore(this.nextPass) || !this.responsible.getAsBoolean()) {
+            return;
+        }
+        List<EntityCatalog.Listed> page = Objects.requireNonNull(settings.store().forType(this.type).catalog())
+            .listForExpiry(new EntityCatalog.Range(EntityKeys.prefixOf(this.type), this.after, PAGE),
+                    now.minus(this.retention).toEpochMilli());
+        this.after = (page.size() == PAGE) ? page.getLast().key().value() : "";
+        if (this.after.isEmpty()) {
+            this.nextPass = now.plus(Collections.min(List.of(this.retention.dividedBy(10), MAX_PAUSE)));
+        }
+        // An entity whose request fails is tried again in the next pass.
+        page.stream()
+            .filter(this.maintenance::mayExpire)
+            .map((entity) -> EntityMaintenance.request(this.calls, entity.key(), null).handle((_, _) -> true))
+            .gather(Gatherers.windowFixed(CONCURRENT_REQUESTS))
+            .forEach((requests) -> requests.forEach(CompletableFuture::join));
+    }
+
+}

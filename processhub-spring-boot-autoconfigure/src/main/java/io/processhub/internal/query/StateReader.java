@@ -1,0 +1,139 @@
+package io.processhub.internal.query;
+
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
+import io.processhub.Handover;
+import io.processhub.ProcessHubException;
+import io.processhub.StoredEntities;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.EntityCatalog;
+import io.processhub.internal.runtime.EntityCatalog.Listed;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.state.HandoverType;
+import io.processhub.internal.state.StateCodec;
+import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.type.ChildTypes;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ResolvableType;
+
+/**
+ * Reads and decodes the stored states of a hub's children. Thread-safe; methods block.
+ */
+public final class StateReader {
+
+    private final StateStore store;
+
+    private final ChildTypes types;
+
+    private final StateCodec codec;
+
+    public StateReader(StateSettings settings, ChildTypes types) {
+        this.store = settings.store();
+        this.types = types;
+        this.codec = new StateCodec(settings.serializer(), settings.maxStateSize());
+    }
+
+    /**
+     * Return the stores that may hold a type. Only a member with its class knows whether
+     * it is durable.
+     */
+    List<StateStore> storesOf(String type) {
+        return (this.types.beanType(type) != null) ? List.of(this.store.forType(type))
+                : Stream.of(this.store, this.store.nonDurable()).distinct().toList();
+    }
+
+    /** Return what is stored for an entity, or {@code null} if nothing is. */
+    public @Nullable Listed find(ChildKey key) {
+        for (StateStore source : storesOf(EntityKeys.type(key))) {
+            Listed found = guarded(() -> (source.catalog() instanceof EntityCatalog catalog) ? catalog.find(key)
+                    : (source.peek(key) instanceof StoredState stored) ? Listed.of(key, stored.bytes()) : null);
+            if (found != null) {
+                return found;
+            }
+        }
+        return null;
+    }
+
+    /** Some entities, and the ID after which more may follow. */
+    public record Page(List<Listed> entities, @Nullable String next) {
+    }
+
+    /** List entities as {@link StoredEntities#list} does. */
+    public Page list(String type, String prefix, @Nullable String after, int limit) {
+        if (limit < 1 || limit > StoredEntities.MAX_PAGE_SIZE) {
+            throw new IllegalArgumentException(
+                    "limit: " + limit + " (expected: 1 to " + StoredEntities.MAX_PAGE_SIZE + ")");
+        }
+        String base = EntityKeys.prefixOf(type);
+        EntityCatalog.Range range = new EntityCatalog.Range(ChildKey.of(base + prefix).value(),
+                ChildKey.of(base + Objects.toString(after, "")).value(), limit + 1);
+        List<Listed> found = new ArrayList<>();
+        for (StateStore source : storesOf(type)) {
+            if (!(source.catalog() instanceof EntityCatalog catalog)) {
+                throw new ProcessHubException("The entities of type '" + type
+                        + "' cannot be listed, because they are in a custom EntityStore. Query that store directly.");
+            }
+            found.addAll(guarded(() -> catalog.list(range)));
+        }
+        return new Page(found.stream()
+            .limit(limit)
+            .filter((entity) -> entity.state() != null || entity.alarm() != null)
+            .toList(), (found.size() > limit) ? EntityKeys.id(found.get(limit - 1).key()) : null);
+    }
+
+    private static <T extends @Nullable Object> T guarded(Supplier<T> query) {
+        try {
+            return query.get();
+        }
+        catch (RuntimeException ex) {
+            throw new ProcessHubException("The stored entities could not be read: " + FailureText.withRoot(ex), ex);
+        }
+    }
+
+    /**
+     * Return the type of a child type's state, or {@code null} if this member does not
+     * know one.
+     */
+    public @Nullable Type stateType(String type) {
+        ResolvableType bean = this.types.beanType(type);
+        return (bean != null && Handover.class.isAssignableFrom(bean.toClass())) ? HandoverType.of(bean).state()
+                : this.types.stateType(type);
+    }
+
+    /**
+     * Decode a state as its child would. Any class other than the child's is a view that
+     * may have fewer fields.
+     * @throws ChildStateException if it is unreadable
+     */
+    public <S> S decode(ChildKey key, String type, byte[] state, Class<S> as) {
+        Type declared = stateType(type);
+        Object value = (declared != null) ? this.codec.read(key, state, declared, this.types.stateType(type) != null)
+                : this.codec.read(key, state, as);
+        return as.cast(as.isInstance(value) ? value : Objects.requireNonNull(
+                this.types.json().read(this.types.json().write(value, (declared != null) ? declared : as), as)));
+    }
+
+    /**
+     * Check a state that an operator has written, and return it as its child would store
+     * it.
+     * @throws ChildStateException if the child could not read all of it
+     */
+    public byte[] validate(ChildKey key, byte[] state) {
+        Type declared = stateType(EntityKeys.type(key));
+        if (declared == null) {
+            throw new ChildStateException(key, "the entity type has no state", null);
+        }
+        return this.codec.write(key, this.codec.read(key, state, declared, true), declared);
+    }
+
+}

@@ -1,0 +1,139 @@
+package io.processhub.internal.query;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.EscapingLogger;
+import org.slf4j.Logger;
+
+/**
+ * Tells members when a state that they watch has been written. Each member announces its
+ * subscriptions to all others, so that they follow a child wherever it runs. It repeats
+ * that, and reads all watched states, every few seconds and when the members change.
+ * Thread-safe.
+ */
+public final class WatchNotifications implements Runnable {
+
+    private static final Logger log = EscapingLogger.of(WatchNotifications.class);
+
+    private static final long RENEWAL = Duration.ofSeconds(5).toNanos();
+
+    private static final long SEND_PAUSE = Duration.ofMillis(10).toNanos();
+
+    private final Watches watches;
+
+    private final Cluster cluster;
+
+    private final Map<String, Peer> peers = new ConcurrentHashMap<>();
+
+    private final CoalescingTasks<String> senders = new CoalescingTasks<>("processhub-watch-sender", this::send,
+            (node, failure) -> log.debug("Failed to notify the watchers on {}.", node, failure));
+
+    private volatile String self = "";
+
+    private volatile long nextRenewal = System.nanoTime();
+
+    /**
+     * Another node.
+     *
+     * @param watched when each of its subscriptions expires
+     * @param changed the writes that it has not been notified of
+     * @param unannounced the local subscriptions whose beginning or end it has not been
+     * notified of
+     */
+    private record Peer(Map<ChildKey, Long> watched, Set<ChildKey> changed, Set<ChildKey> unannounced) {
+    }
+
+    public WatchNotifications(Watches watches, Cluster cluster) {
+        this.watches = watches;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Record the current nodes. While some are too old for notifications, watches rely on
+     * the periodic read.
+     */
+    public void nodesChanged(String local, List<String> nodes, int protocol) {
+        this.self = local;
+        List<String> others = nodes.stream()
+            .filter((node) -> protocol >= Message.TRANSACTION_PROTOCOL && !node.equals(local))
+            .toList();
+        this.peers.keySet().retainAll(others);
+        others.forEach((node) -> this.peers.computeIfAbsent(node, (_) -> new Peer(new ConcurrentHashMap<>(),
+                ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet())));
+        renewSoon();
+    }
+
+    public void renewSoon() {
+        this.nextRenewal = System.nanoTime();
+    }
+
+    public void interestChanged(ChildKey key) {
+        this.peers.forEach((node, peer) -> {
+            peer.unannounced().add(key);
+            this.senders.request(node);
+        });
+    }
+
+    public void written(ChildKey key) {
+        this.watches.changed(key);
+        this.peers.forEach((node, peer) -> {
+            if (peer.watched().containsKey(key) && peer.changed().add(key)) {
+                this.senders.request(node);
+            }
+        });
+    }
+
+    public void receive(Message.Watching message) {
+        message.changed().forEach(this.watches::changed);
+        if (this.peers.get(message.node()) instanceof Peer peer) {
+            message.ended().forEach(peer.watched()::remove);
+            for (ChildKey key : message.watched()) {
+                // The state may have been written between the watcher's first read and
+                // now.
+                if (peer.watched().put(key, System.nanoTime() + 3 * RENEWAL) == null && peer.changed().add(key)) {
+                    this.senders.request(message.node());
+                }
+            }
+        }
+    }
+
+    private void send(String node) {
+        if (this.peers.get(node) instanceof Peer peer) {
+            List<ChildKey> watched = new ArrayList<>();
+            List<ChildKey> ended = new ArrayList<>();
+            take(peer.unannounced()).forEach((key) -> (this.watches.keys().contains(key) ? watched : ended).add(key));
+            this.cluster.send(node, new Message.Watching(this.self, watched, ended, take(peer.changed())));
+            LockSupport.parkNanos(SEND_PAUSE);
+        }
+    }
+
+    private static List<ChildKey> take(Set<ChildKey> keys) {
+        List<ChildKey> taken = List.copyOf(keys);
+        taken.forEach(keys::remove);
+        return taken;
+    }
+
+    @Override
+    public void run() {
+        long now = System.nanoTime();
+        if (now - this.nextRenewal >= 0) {
+            this.nextRenewal = now + RENEWAL;
+            this.peers.values().forEach((peer) -> peer.watched().values().removeIf((expiry) -> now - expiry > 0));
+            for (ChildKey key : this.watches.keys()) {
+                interestChanged(key);
+                this.watches.changed(key);
+            }
+        }
+    }
+
+}

@@ -1,0 +1,252 @@
+package io.processhub.internal.query;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.StateWatch;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.runtime.LogRateLimiter;
+import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The watches of one member. Those of the same child share a subscription, which holds
+ * only the latest state. A watcher occupies a thread only while its listener runs.
+ * Thread-safe.
+ */
+public final class Watches {
+
+    private static final Logger log = EscapingLogger.of(Watches.class);
+
+    private static final int READ_SIZE = 200;
+
+    /** Limits how often the state of a busy child is read. */
+    private static final long READ_PAUSE = Duration.ofMillis(20).toNanos();
+
+    private final StateReader reader;
+
+    private final Function<ChildKey, Optional<ChildRecord>> registry;
+
+    private final BooleanSupplier running;
+
+    private final Consumer<ChildKey> interestChanged;
+
+    private final Map<ChildKey, Subscription> subscriptions = new ConcurrentHashMap<>();
+
+    /**
+     * The children whose states have to be read, by type, so that a failing store delays
+     * no other.
+     */
+    private final Map<String, Set<ChildKey>> outdated = new ConcurrentHashMap<>();
+
+    private final CoalescingTasks<String> reads = new CoalescingTasks<>("processhub-watch-reader", this::read,
+            (_, failure) -> warn(failure));
+
+    private final CoalescingTasks<Watcher<?>> listeners = new CoalescingTasks<>("processhub-watch", Watcher::deliver,
+            (_, failure) -> warn(failure));
+
+    private final LogRateLimiter warnings = new LogRateLimiter();
+
+    /**
+     * Create an instance without watches.
+     * @param running whether the registry can be relied on
+     * @param interestChanged called when a subscription has begun or ended
+     */
+    public Watches(StateReader reader, Function<ChildKey, Optional<ChildRecord>> registry, BooleanSupplier running,
+            Consumer<ChildKey> interestChanged) {
+        this.reader = reader;
+        this.registry = registry;
+        this.running = running;
+        this.interestChanged = interestChanged;
+    }
+
+    public <S> StateWatch watch(ChildKey key, Class<S> type, StateWatch.Listener<S> listener) {
+        Watcher<S> watcher = new Watcher<>(key, type, listener);
+        Subscription subscription = this.subscriptions.compute(key, (_, known) -> {
+            Subscription shared = (known != null) ? known : new Subscription();
+            shared.watchers.add(watcher);
+            return shared;
+        });
+        // Even a shared subscription is read again, because the caller may just have
+        // changed the state.
+        subscription.joining.add(watcher);
+        if (subscription.latest == null) {
+            this.interestChanged.accept(key);
+        }
+        changed(key);
+        return watcher;
+    }
+
+    /** Return a live view of the watched children. */
+    public Set<ChildKey> keys() {
+        return this.subscriptions.keySet();
+    }
+
+    /** Read a child's state again if it is watched. Never blocks. */
+    public void changed(ChildKey key) {
+        if (this.subscriptions.containsKey(key) && this.running.getAsBoolean()) {
+            String type = typeOf(key);
+            this.outdated.computeIfAbsent(type, (_) -> ConcurrentHashMap.newKeySet()).add(key);
+            this.reads.request(type);
+        }
+    }
+
+    /** Return the type of a child, or an empty string if there is no such child. */
+    private String typeOf(ChildKey key) {
+        return EntityKeys.isEntity(key) ? EntityKeys.type(key)
+                : this.registry.apply(key).map((row) -> row.spec().type()).orElse("");
+    }
+
+    private void read(String type) {
+        Set<ChildKey> waiting = Objects.requireNonNull(this.outdated.get(type));
+        List.copyOf(waiting).stream().gather(Gatherers.windowFixed(READ_SIZE)).forEach((keys) -> {
+            keys.forEach(waiting::remove);
+            read(type, keys);
+        });
+        LockSupport.parkNanos(READ_PAUSE);
+    }
+
+    private void read(String type, List<ChildKey> keys) {
+        Map<ChildKey, List<Watcher<?>>> joined = new HashMap<>();
+        keys.forEach((key) -> joined.put(key, (this.subscriptions.get(key) instanceof Subscription subscription)
+                ? List.copyOf(subscription.joining) : List.of()));
+        Map<ChildKey, StoredState> found = new HashMap<>();
+        if (!type.isEmpty()) {
+            this.reader.storesOf(type).forEach((store) -> found.putAll(store.peekAll(keys)));
+        }
+        joined.forEach((key, watchers) -> {
+            StoredState stored = found.get(key);
+            boolean current = stored != null && (EntityKeys.isEntity(key)
+                    || this.registry.apply(key).filter((row) -> row.startId() == stored.startId()).isPresent());
+            if (this.subscriptions.get(key) instanceof Subscription subscription && typeOf(key).equals(type)) {
+                subscription.update(type, current ? stored : null, watchers);
+            }
+        });
+    }
+
+    private void warn(Throwable failure) {
+        String suppressed = this.warnings.next(failure.getClass(), System.nanoTime());
+        if (suppressed != null) {
+            log.warn("Failed to read a watched state; its watchers keep their last value{}: {}", suppressed,
+                    FailureText.withRoot(failure));
+        }
+    }
+
+    private record Value(String type, byte @Nullable [] state) {
+    }
+
+    private final class Subscription {
+
+        private final Set<Watcher<?>> watchers = ConcurrentHashMap.newKeySet();
+
+        /** The watchers that began after the latest read did. */
+        private final Set<Watcher<?>> joining = ConcurrentHashMap.newKeySet();
+
+        private volatile @Nullable Value latest;
+
+        private @Nullable StoredState stamp;
+
+        synchronized void update(String type, @Nullable StoredState stored, List<Watcher<?>> joined) {
+            // A backup may be behind the copy that was read before its member died.
+            if (stored != null && this.stamp != null && this.stamp.isNewerThan(stored)) {
+                return;
+            }
+            this.stamp = (stored != null) ? new StoredState(stored.startId(), stored.epoch(), stored.version(), null)
+                    : this.stamp;
+            Value before = this.latest;
+            byte[] state = (stored != null) ? StateEnvelope.salvage(stored.bytes()).state() : null;
+            Value after = (before != null && Arrays.equals(before.state(), state)) ? before : new Value(type, state);
+            this.latest = after;
+            joined.forEach((watcher) -> {
+                this.joining.remove(watcher);
+                watcher.started = true;
+            });
+            ((after != before) ? this.watchers : joined).forEach((watcher) -> watcher.offer(after));
+        }
+
+    }
+
+    private final class Watcher<S> implements StateWatch {
+
+        private final ChildKey key;
+
+        private final Class<S> type;
+
+        private final Listener<S> listener;
+
+        private final AtomicReference<@Nullable Value> next = new AtomicReference<>();
+
+        private volatile boolean started;
+
+        private volatile boolean closed;
+
+        Watcher(ChildKey key, Class<S> type, Listener<S> listener) {
+            this.key = key;
+            this.type = type;
+            this.listener = listener;
+        }
+
+        void offer(Value value) {
+            if (this.started && this.next.getAndSet(value) == null) {
+                Watches.this.listeners.request(this);
+            }
+        }
+
+        void deliver() {
+            Value value = this.next.getAndSet(null);
+            if (value == null || this.closed) {
+                return;
+            }
+            Optional<S> state = Optional.ofNullable(value.state())
+                .map((bytes) -> Watches.this.reader.decode(this.key, value.type(), bytes, this.type));
+            try {
+                this.listener.onState(state);
+            }
+            catch (Exception | Error ex) {
+                close();
+                // An IOException is how a listener learns that its client has left.
+                String suppressed = (ex instanceof IOException) ? null
+                        : Watches.this.warnings.next(Listener.class, System.nanoTime());
+                if (suppressed != null) {
+                    log.warn("A watch of child {} has ended, because its listener failed{}.", this.key, suppressed, ex);
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            this.closed = true;
+            Subscription rest = Watches.this.subscriptions.computeIfPresent(this.key, (_, shared) -> {
+                shared.watchers.remove(this);
+                shared.joining.remove(this);
+                return shared.watchers.isEmpty() ? null : shared;
+            });
+            if (rest == null) {
+                Watches.this.interestChanged.accept(this.key);
+            }
+        }
+
+    }
+
+}

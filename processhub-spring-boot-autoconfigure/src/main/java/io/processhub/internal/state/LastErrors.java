@@ -1,0 +1,45 @@
+package io.processhub.internal.state;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.runtime.StateStore;
+import org.slf4j.Logger;
+
+/**
+ * Stores the latest error of each entity in the background, at a limited rate. Errors
+ * beyond that are only logged.
+ */
+final class LastErrors {
+
+    private static final Logger log = EscapingLogger.of(LastErrors.class);
+
+    private static final int MAX_PER_SECOND = 100;
+
+    private final Map<ChildKey, String> pending = new ConcurrentHashMap<>();
+
+    private final CoalescingTasks<StateStore> writer = new CoalescingTasks<>("processhub-errors", this::write,
+            (_, failure) -> log.debug("Failed to store the last error of an entity.", failure));
+
+    void record(StateStore store, ChildKey key, String error) {
+        if (this.pending.size() < MAX_PER_SECOND) {
+            this.pending.put(key, error);
+        }
+        this.writer.request(store);
+    }
+
+    private void write(StateStore store) {
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        Map.copyOf(this.pending).forEach((key, error) -> {
+            this.pending.remove(key, error);
+            Objects.requireNonNull(store.catalog()).recordError(key, error);
+        });
+    }
+
+}
