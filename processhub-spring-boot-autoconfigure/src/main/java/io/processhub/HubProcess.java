@@ -81,4 +81,14 @@ public @interface HubProcess {
      */
     boolean durable() default true;
 
+    /**
+     * Whether a child with a {@link State} runs its next call while earlier calls wait
+     * for their commit, so that they share one write. Replies, calls to children,
+     * messages and transactions never reveal an uncommitted state, but a method's other
+     * side effects can.
+     * @return {@code false} to begin each call only after the previous one has been
+     * committed
+     */
+    boolean pipelined() default true;
+
 }

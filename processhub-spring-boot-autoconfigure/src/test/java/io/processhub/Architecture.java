@@ -92,7 +92,7 @@ final class Architecture {
         table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
         table.put("message", with(table.get("entity"), "entity"));
         table.put("child", with(table.get("mailbox"), "restart", "mailbox", "entity"));
-        table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "mailbox"));
+        table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "persistence", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "type", "event"));
         table.put("hub", with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "json", "type", "state",
                 "event", "monitor", "persistence", "mailbox", "entity", "message", "query", "child", "call", "source"));

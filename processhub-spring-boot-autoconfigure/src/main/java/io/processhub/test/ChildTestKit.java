@@ -1,29 +1,42 @@
 package io.processhub.test;
 
+import java.lang.reflect.Constructor;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildContext;
+import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubOperations;
 import io.processhub.Role;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.StoredMessage;
 import io.processhub.internal.test.StandaloneChildRunner;
+import io.processhub.internal.test.StandaloneMessages;
 import io.processhub.internal.type.EarlyContext;
 import io.processhub.restart.ExitReason;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -31,10 +44,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JacksonModule;
 
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.BeanUtils;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySourcesPropertyResolver;
+import org.springframework.util.ClassUtils;
 
 import static org.awaitility.Awaitility.await;
 
@@ -51,9 +66,19 @@ public final class ChildTestKit implements AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Function<ChildContext<@Nullable Object>, ?> constructor;
+    /** Creates the child, or is null if the kit calls the constructor of its class. */
+    private final @Nullable Function<ChildContext<@Nullable Object>, ?> constructor;
 
-    /** The class of a child without {@code run}, otherwise null. */
+    private final List<Object> dependencies = new ArrayList<>();
+
+    /** This kit and those that it exchanges messages with. */
+    private final Set<ChildTestKit> connected = new CopyOnWriteArraySet<>(Set.of(this));
+
+    private final StandaloneMessages messages = new StandaloneMessages(() -> this.clock.instant());
+
+    /**
+     * The class of the child, or null if the test instantiates a {@link ChildProcess}.
+     */
     private final @Nullable Class<?> type;
 
     private @Nullable Duration idleTimeout;
@@ -83,7 +108,7 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     private ChildTestKit(ChildSpec spec, @Nullable Class<?> type,
-            Function<ChildContext<@Nullable Object>, ?> constructor) {
+            @Nullable Function<ChildContext<@Nullable Object>, ?> constructor) {
         this.constructor = constructor;
         this.type = type;
         this.args = spec.args();
@@ -156,14 +181,98 @@ public final class ChildTestKit implements AutoCloseable {
      */
     @SuppressWarnings("unchecked")
     public static <T> ChildTestKit entity(Class<T> type, String id, Function<ChildContext<Void>, T> constructor) {
+        return new ChildTestKit(entitySpec(type, id), type,
+                (context) -> constructor.apply((ChildContext<Void>) (Object) context));
+    }
+
+    /**
+     * Create a kit that calls an entity's constructor as {@link #ofType} does.
+     * @param type the entity's class, whose {@link HubProcess} annotation has an idle
+     * timeout
+     * @param id the ID of the entity
+     * @return a kit that has not been started
+     * @throws IllegalArgumentException if the class is not an entity type, or the ID is
+     * invalid
+     */
+    public static ChildTestKit entity(Class<?> type, String id) {
+        return new ChildTestKit(entitySpec(type, id), type, null);
+    }
+
+    /**
+     * Create a kit that calls a child's constructor. The kit supplies the
+     * {@link io.processhub.State}, the {@link ChildContext}, its clock, and a template
+     * that sends messages. Pass any other parameters to {@link #with}.
+     * @param type the child's class
+     * @param id the ID of the child
+     * @param args the child's arguments, or {@code null} if it takes none
+     * @return a kit that has not been started
+     */
+    public static ChildTestKit ofType(Class<?> type, String id, @Nullable Object args) {
+        return new ChildTestKit(ChildSpec.of(id, "test", args), type, null);
+    }
+
+    /**
+     * Add values for the parameters of the child's constructor, which are matched by
+     * type.
+     * @param dependencies the values, such as mocks
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
+    public ChildTestKit with(Object... dependencies) {
+        requireNew();
+        Collections.addAll(this.dependencies, dependencies);
+        return this;
+    }
+
+    /**
+     * Exchange messages with another kit and those connected to it, and use its clock.
+     * {@link #timePasses} on any of them delivers the messages of all.
+     * @param other the other kit
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
+    public ChildTestKit connect(ChildTestKit other) {
+        clock(other.clock);
+        this.connected.addAll(other.connected);
+        this.connected.forEach((kit) -> kit.connected.addAll(this.connected));
+        return this;
+    }
+
+    private Object instantiate(ChildContext<@Nullable Object> context) {
+        if (this.constructor != null) {
+            return this.constructor.apply(context);
+        }
+        List<@Nullable Object> values = new ArrayList<>(this.dependencies);
+        Collections.addAll(values, context, this.clock,
+                this.messages.template(this.spec.key(), ValueJson.of(this.modules), this::entityTypeOf));
+        values.add(((EarlyContext) context).state());
+        Constructor<?> creator = BeanUtils.getResolvableConstructor(Objects.requireNonNull(this.type));
+        return BeanUtils.instantiateClass(creator, Arrays.stream(creator.getParameterTypes())
+            .map((parameter) -> values.stream()
+                .filter((value) -> value != null && ClassUtils.isAssignableValue(parameter, value))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "the constructor needs a " + parameter.getName() + " (expected: such a value in with())")))
+            .toArray());
+    }
+
+    private String entityTypeOf(Class<?> api) {
+        return this.connected.stream()
+            .filter((kit) -> kit.type != null && api.isAssignableFrom(kit.type))
+            .map((kit) -> kit.spec.type())
+            .findFirst()
+            .orElse(api.getSimpleName());
+    }
+
+    private static ChildSpec entitySpec(Class<?> type, String id) {
         requireNoRun(type);
         HubProcess annotation = AnnotatedElementUtils.findMergedAnnotation(type, HubProcess.class);
         if (annotation == null || annotation.idleTimeout().isEmpty()) {
             throw new IllegalArgumentException(
                     "type: " + type.getName() + " (expected: a class whose @HubProcess has an idleTimeout)");
         }
-        ChildSpec spec = ChildSpec.of(EntityKeys.of(annotation.value(), id).value(), annotation.value(), null);
-        return new ChildTestKit(spec, type, (context) -> constructor.apply((ChildContext<Void>) (Object) context));
+        return ChildSpec.of(EntityKeys.of(annotation.value(), id).value(), annotation.value(), null);
+
     }
 
     private static void requireNoRun(Class<?> type) {
@@ -240,6 +349,17 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
+     * Set the state from which the child resumes, as any version of the child has stored
+     * it.
+     * @param json the stored JSON, including {@code "@version"} if that is above 1
+     * @return this kit
+     * @throws IllegalStateException if the child has already been started
+     */
+    public ChildTestKit stateJson(String json) {
+        return state(new StandaloneChildRunner.RawState(json));
+    }
+
+    /**
      * Set the child's initial role. The default is {@link Role#ACTIVE}.
      * @param role the initial role
      * @return this kit
@@ -293,8 +413,9 @@ public final class ChildTestKit implements AutoCloseable {
     public ChildTestKit start() {
         requireNew();
         StandaloneChildRunner started = new StandaloneChildRunner(this.spec,
-                (this.type != null) ? beanWithoutRun(this.type) : beanWithRun(), this.role, this.state, this.modules,
-                this.clock);
+                (this.type != null && !ChildProcess.class.isAssignableFrom(this.type)) ? beanWithoutRun(this.type)
+                        : beanWithRun(),
+                this.role, this.state, this.modules, this.clock);
         this.running = started;
         // Wait for the exit reason, not only for run() to return: a stop before the
         // reason is recorded would hide a failure.
@@ -306,13 +427,22 @@ public final class ChildTestKit implements AutoCloseable {
     private StandaloneChildRunner.Bean beanWithoutRun(Class<?> type) {
         // No thread sleeps on the simulated clock, so there is none to wait for.
         this.time.end();
-        return new StandaloneChildRunner.Bean(type, this.constructor,
+        return new StandaloneChildRunner.Bean(type, this::instantiate,
                 (context) -> new TimedContext(context, null, this::recordCheckpoint), resolveIdleTimeout(type));
     }
 
     private StandaloneChildRunner.Bean beanWithRun() {
+        if (this.type != null) {
+            return new StandaloneChildRunner.Bean(this.type,
+                    (early) -> timed((ChildProcess<?>) instantiate(early), (EarlyContext) early),
+                    UnaryOperator.identity(), null);
+        }
         EarlyContext early = new EarlyContext(this.spec, this.args);
-        ChildProcess<?> child = (ChildProcess<?>) this.constructor.apply(early);
+        ChildProcess<?> child = (ChildProcess<?>) instantiate(early);
+        return StandaloneChildRunner.Bean.of(timed(child, early), child.getClass());
+    }
+
+    private ChildProcess<?> timed(ChildProcess<?> child, EarlyContext early) {
         ProxyFactory proxy = new ProxyFactory(child);
         proxy.addAdvice((MethodInterceptor) (call) -> {
             if (call.getArguments().length == 1 && call.getArguments()[0] instanceof ChildContext<?> context
@@ -321,7 +451,7 @@ public final class ChildTestKit implements AutoCloseable {
             }
             return call.proceed();
         });
-        return StandaloneChildRunner.Bean.of((ChildProcess<?>) proxy.getProxy(), child.getClass());
+        return (ChildProcess<?>) proxy.getProxy();
     }
 
     @SuppressWarnings("unchecked")
@@ -351,8 +481,9 @@ public final class ChildTestKit implements AutoCloseable {
     /**
      * Advance the simulated clock. This method waits until the child sleeps, wakes it
      * each time a sleep is due, and returns when the child sleeps again or has ended. It
-     * also delivers each alarm and passivates an idle entity at the time when that is
-     * due. Pass {@link Duration#ZERO} to only wait until the child sleeps or ends.
+     * also delivers each alarm and message, and passivates an idle entity at the time
+     * when that is due. Pass {@link Duration#ZERO} to only wait until the child sleeps or
+     * ends.
      * @param duration the time to advance the clock by
      * @throws IllegalArgumentException if the duration is negative
      * @throws IllegalStateException if the child has not been started
@@ -376,17 +507,19 @@ public final class ChildTestKit implements AutoCloseable {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            if (child.runDueTimer()) {
+            Instant message = deliverMessage();
+            if (!message.isAfter(this.clock.instant()) || child.runDueTimer()) {
                 continue;
             }
             if (left.isZero()) {
                 return true;
             }
             Duration step = this.time.untilWakeUp(left);
-            Instant timer = child.nextTimer();
-            Duration untilTimer = (timer != null) ? Duration.between(this.clock.instant(), timer) : step;
-            if (untilTimer.isPositive() && untilTimer.compareTo(step) < 0) {
-                step = untilTimer;
+            for (Instant timer : List.of(message, Objects.requireNonNullElse(child.nextTimer(), Instant.MAX))) {
+                Duration untilTimer = Duration.between(this.clock.instant(), timer);
+                if (untilTimer.isPositive() && untilTimer.compareTo(step) < 0) {
+                    step = untilTimer;
+                }
             }
             this.clock.advance(step);
             if (!this.time.pass(step, TIMEOUT)) {
@@ -395,6 +528,48 @@ public final class ChildTestKit implements AutoCloseable {
             left = left.minus(step);
         }
         return false;
+    }
+
+    /**
+     * Deliver the next message between the connected kits if it is due, and return its
+     * time.
+     */
+    private Instant deliverMessage() {
+        Map<ChildKey, StandaloneChildRunner> receivers = new HashMap<>();
+        this.connected.stream()
+            .filter((kit) -> kit.running != null)
+            .forEach((kit) -> receivers.put(kit.spec.key(), kit.running()));
+        Instant next = Instant.MAX;
+        for (ChildTestKit kit : this.connected) {
+            StoredMessage message = kit.messages.next(receivers.keySet()).orElse(null);
+            Instant due = (message != null) ? kit.messages.timeOf(message) : Instant.MAX;
+            if (message != null && !due.isAfter(this.clock.instant())) {
+                kit.messages.deliver(message, Objects.requireNonNull(receivers.get(message.receiver())));
+                return due;
+            }
+            next = due.isBefore(next) ? due : next;
+        }
+        return next;
+    }
+
+    /**
+     * Return the messages that the child has sent and that have not taken effect. If no
+     * {@linkplain #connect connected} kit has a receiver's type, the simple name of its
+     * interface stands in for it.
+     * @return the pending messages and dead letters, in the order in which they are due
+     */
+    public List<SentMessage> messages() {
+        return this.messages.all().stream().map(SentMessage::of).toList();
+    }
+
+    /**
+     * Return the stored state as JSON, for a test that loads it into another version of
+     * the child.
+     * @return the JSON, or empty if no state is stored
+     * @throws IllegalStateException if the child has not been started
+     */
+    public Optional<String> savedJson() {
+        return running().stateJson();
     }
 
     /**

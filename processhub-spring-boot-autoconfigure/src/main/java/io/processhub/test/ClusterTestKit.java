@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildRecord;
@@ -20,7 +21,11 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.autoconfigure.TestRows;
 import io.processhub.internal.hazelcast.HazelcastBackups;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.MessageStore;
+import io.processhub.internal.runtime.StoredMessage;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
@@ -403,6 +408,30 @@ public final class ClusterTestKit implements AutoCloseable {
         String child = childId(type, id);
         await("entity '" + id + "' of " + type.getName() + " is passivated")
             .until(() -> this.members.stream().allMatch((member) -> member.isFreeOf(child)));
+    }
+
+    /**
+     * Return the messages that have not taken effect, at most 10,000 of each kind.
+     * @return the pending messages in the order in which they are due, followed by the
+     * dead letters
+     */
+    public List<SentMessage> messages() {
+        MessageStore store = members().getFirst().bean(LocalHub.class).messages().requireDatabase().messages();
+        return Stream.of(StoredMessage.Status.values())
+            .flatMap((status) -> store.list(status, null, MessageStore.Backlog.MAX_COUNT).messages().stream())
+            .map(SentMessage::of)
+            .toList();
+    }
+
+    /**
+     * Wait until every message that is due has taken effect or is a dead letter. Under a
+     * {@link TestClock}, a message that has failed is retried only when the clock
+     * advances.
+     */
+    public void awaitMessages() {
+        MessageDelivery delivery = members().getFirst().bean(LocalHub.class).messages();
+        await("all due messages are delivered")
+            .until(() -> delivery.requireDatabase().messages().backlog(delivery.now()).due() == 0);
     }
 
     private String childId(Class<?> type, String id) {

@@ -30,6 +30,7 @@ import io.processhub.internal.mailbox.IdempotencyKey;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.OutgoingCall;
+import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EscapingLogger;
@@ -292,6 +293,7 @@ public final class HubCalls implements ChildClient.Caller {
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
             @Nullable Object[] args, Duration timeout, boolean near, @Nullable MemberId replica,
             @Nullable String idempotencyKey, Consumer<OutgoingCall> way) {
+        UnitOfWork.requireCommitted();
         try {
             IncomingArguments copied = (method == MERGE)
                     ? IncomingArguments.ofState(args, method.parameters(), this.incoming.json())

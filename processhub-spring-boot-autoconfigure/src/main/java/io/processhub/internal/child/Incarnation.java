@@ -132,7 +132,8 @@ public final class Incarnation implements TimedChild {
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied);
         this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed, this.main,
                 host.upgraded());
-        this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock());
+        this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock(),
+                host.types().isPipelined(type()));
         this.freezing = new MigrationPause(this, this.executionState, this.acting::state, host);
         this.roles = new RoleNotifier(key(), name, host.redundancy()::signals);
         this.roles.add(start.claim().role());

@@ -156,7 +156,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         Map<KeyId, Receipt> receipts = new LinkedHashMap<>();
         List<MessageChange> changes = new ArrayList<>();
         for (Commit commit : commits) {
-            if (commit.write() instanceof Write write) {
+            Write write = commit.write();
+            if (write != null) {
                 writes.add(write);
                 commit.attachments()
                     .receipts()
@@ -174,14 +175,13 @@ public final class JdbcTransactionalStore implements TransactionalStore {
             return false;
         }
         for (Commit commit : commits) {
-            if (commit.attachments().purge() && commit.write() instanceof Write write
-                    && commit.child() instanceof ChildKey child) {
+            if (commit.attachments().purge() && commit.child() != null) {
                 // The keys of a stopped child are left to expire, because its next start
                 // gets another row.
-                if (write instanceof Replace) {
+                if (commit.write() instanceof Replace write) {
                     this.keys.deleteAll(session, write.key());
                 }
-                this.messages.deleteOwn(session, child);
+                this.messages.deleteOwn(session, commit.child());
             }
         }
         return true;

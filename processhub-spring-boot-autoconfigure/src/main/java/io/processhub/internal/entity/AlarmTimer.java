@@ -163,7 +163,7 @@ public final class AlarmTimer {
 
     private void deliver(AlarmListener bean, ChildState state, UnitOfWork unit) throws Exception {
         unit.lock();
-        if (state.isAlarmDue(this.clock.instant())) {
+        if (state.awaitEarlierCommits() && state.isAlarmDue(this.clock.instant())) {
             unit.transaction().triggeredBy(new CallTransaction.Trigger.Alarm(Objects.requireNonNull(state.alarm())));
             bean.onAlarm();
             unit.flush();

@@ -116,7 +116,8 @@ public final class Entities {
      */
     public void startRetention(DueWork polling, ChildClient.Caller calls, BooleanSupplier upgraded) {
         for (String type : this.types.names()) {
-            if (this.types.retention(type) instanceof Duration retention) {
+            Duration retention = this.types.retention(type);
+            if (retention != null) {
                 polling.start("apply the retention of entity type '" + type + "'", new RetentionSweep(type, retention,
                         this.maintenance, calls, () -> upgraded.getAsBoolean() && isPoller(type)));
             }

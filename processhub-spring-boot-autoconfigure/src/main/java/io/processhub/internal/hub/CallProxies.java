@@ -115,12 +115,13 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                 : this.hub.registry().find(key).map((row) -> row.spec().type());
         // A child that does not exist yet may be started before the message is given up.
         List<String> candidates = known.map(List::of)
-            .orElseGet(() -> this.types.names()
-                .stream()
-                .filter((type) -> this.types.idleTimeout(type) == null
-                        && this.types.beanType(type) instanceof ResolvableType bean
-                        && target.api().isAssignableFrom(bean.toClass()))
-                .toList());
+            .orElseGet(
+                    () -> this.types.names()
+                        .stream()
+                        .filter((type) -> this.types.idleTimeout(type) == null && target.api()
+                            .isAssignableFrom(Objects.requireNonNullElse(this.types.beanType(type), ResolvableType.NONE)
+                                .toClass()))
+                        .toList());
         String obstacle = "no such child exists, and no child type implements " + target.api().getName();
         for (String type : candidates) {
             obstacle = obstacle(type, method);

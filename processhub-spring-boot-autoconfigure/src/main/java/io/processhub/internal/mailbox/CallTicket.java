@@ -85,6 +85,10 @@ final class CallTicket {
     void begin(IncomingCall call, ChildMethods.Target target, boolean concurrent) {
         begin(call.method().isEmpty() ? "receive" : call.method(), concurrent);
         UnitOfWork work = this.unit;
+        ChildThread thread = ChildThread.current();
+        if (work != null && thread != null && this.owned && this.gate.isPipelined()) {
+            work.pipeline(thread::beginCommitting);
+        }
         if (work != null && call.replies() instanceof MessageAttempt delivered) {
             this.attempt = delivered;
             work.delivers(delivered.message(), delivered.outbox());
@@ -224,6 +228,9 @@ final class CallTicket {
      */
     void confirm() {
         endUnit();
+        if (this.owned && this.unit != null) {
+            return;
+        }
         Savepoint failed = this.restart ? this.savepoint : null;
         if (failed != null && this.alone) {
             failed.saveEarlierChanges();

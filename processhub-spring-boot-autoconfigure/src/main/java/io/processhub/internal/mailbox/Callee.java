@@ -113,6 +113,11 @@ public final class Callee {
 
     }
 
+    /** Begin what a queued call will need, without blocking. */
+    void prepare(IncomingCall call) {
+        this.operations.gate().prefetchKey(call, this.methods);
+    }
+
     /** Return whether the bean accepts concurrent calls. */
     boolean isConcurrent() {
         return this.methods.isConcurrent();
@@ -221,7 +226,7 @@ public final class Callee {
             CallFailures.log(outcome.key(), outcome.method(), thrown);
             outcome.ticket().rollBack(false);
             return outcome.finish(CallResult.Failed.of(Reason.OVERLOADED,
-                    "the call was not executed: " + FailureText.withRoot(thrown)));
+                    "the call was not executed: " + FailureText.withCauses(thrown)));
         }
         if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
             outcome.ticket().rollBack(false);

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -44,6 +46,8 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      */
     private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final int MAX_COMMITTING = 256;
+
     private final ChildThread main;
 
     private final ThreadFactory threads;
@@ -61,6 +65,12 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     private final CallQueue waiting;
 
     private final Map<Thread, ChildThread> running = new HashMap<>(2);
+
+    /**
+     * The running calls that only wait for their commit, and so do not hold up the next
+     * call.
+     */
+    private final Set<Thread> committing = new HashSet<>(0);
 
     private final CallStartLatch startLatch = new CallStartLatch();
 
@@ -103,7 +113,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             Consumer<byte[]> merging, Consumer<List<IncomingCall>> returnedCalls,
             Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
         this(main, threads, active, restart,
-                new Callee.Operations(new ReplyGate(() -> null, InstantSource.system()), merging, () -> {
+                new Callee.Operations(new ReplyGate(() -> null, InstantSource.system(), false), merging, () -> {
                 }, () -> {
                 }, (_) -> {
                 }), returnedCalls, callObserver);
@@ -146,9 +156,12 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             }
             return rejection;
         }
-        if (opened != null && this.running.isEmpty() && this.waiting.isEmpty()) {
+        if (opened != null && isFree() && this.waiting.isEmpty()) {
             start(call, opened, 0);
             return null;
+        }
+        if (opened != null) {
+            opened.prepare(call);
         }
         notifyAll();
         monitor();
@@ -254,10 +267,20 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         this.startLatch.signalReady();
     }
 
+    private boolean isFree() {
+        return this.running.size() == this.committing.size() && this.committing.size() < MAX_COMMITTING;
+    }
+
+    /** Let the next call begin while the current thread waits for its commit. */
+    synchronized void beginCommitting() {
+        this.committing.add(Thread.currentThread());
+        startQueuedCalls();
+    }
+
     /** Start as many queued calls as may run now. */
     private void startQueuedCalls() {
         Callee opened = this.callee;
-        while (opened != null && !this.closed && (opened.isConcurrent() || this.running.isEmpty())) {
+        while (opened != null && !this.closed && (opened.isConcurrent() || isFree())) {
             IncomingCall call = this.waiting.poll();
             if (call == null) {
                 return;
@@ -330,6 +353,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private synchronized void ended(Thread thread, long reserved) {
         this.running.remove(thread);
+        this.committing.remove(thread);
         if (reserved > 0) {
             this.waiting.count(-reserved);
         }

@@ -62,6 +62,14 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
         return CURRENT.get();
     }
 
+    /** Let the next call begin while this thread's call waits for its commit. */
+    void beginCommitting() {
+        ChildMailbox own = this.mailbox;
+        if (own != null) {
+            own.beginCommitting();
+        }
+    }
+
     /** Return the child whose code the current thread runs, if any. */
     public static @Nullable ChildKey currentKey() {
         ChildThread current = current();

@@ -15,6 +15,7 @@ import io.processhub.internal.persistence.ChildState;
 import io.processhub.internal.persistence.ConfirmedWrites;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.runtime.StateRow;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.type.ChildMethods;
@@ -33,6 +34,8 @@ public final class ReplyGate {
 
     private final InstantSource clock;
 
+    private final boolean pipelined;
+
     private final AtomicLong uses = new AtomicLong();
 
     private volatile long lastUsedMillis;
@@ -43,7 +46,8 @@ public final class ReplyGate {
      * Create a gate.
      * @param state returns null for a bean without stored state
      */
-    public ReplyGate(Supplier<@Nullable ChildState> state, InstantSource clock) {
+    public ReplyGate(Supplier<@Nullable ChildState> state, InstantSource clock, boolean pipelined) {
+        this.pipelined = pipelined;
         this.state = state;
         this.clock = clock;
     }
@@ -82,14 +86,33 @@ public final class ReplyGate {
         return new CallTicket(this, this.state.get(), null);
     }
 
+    boolean isPipelined() {
+        return this.pipelined;
+    }
+
+    /**
+     * Look up the idempotency key of a queued call, so that the keys of many calls share
+     * a query.
+     */
+    void prefetchKey(IncomingCall call, ChildMethods methods) {
+        ChildState current = this.state.get();
+        StateRow row = (current != null) ? current.row() : null;
+        ConfirmedWrites writes = writes();
+        IdempotencyKey key = (row != null) ? IdempotencyKey.read(call.context()) : null;
+        if (row != null && writes != null && key != null) {
+            writes.prefetch(row, key.hash(), key.identity(methods.stableName(call.method())));
+        }
+    }
+
     void used() {
         touch();
         this.uses.incrementAndGet();
     }
 
     private @Nullable CallTicket admit(MessageAttempt attempt) {
-        String obstacle = Objects.requireNonNull(this.state.get()).messageObstacle(attempt.outbox());
-        if (obstacle == null && attempt.pending().getAsBoolean()) {
+        ChildState current = Objects.requireNonNull(this.state.get());
+        String obstacle = current.messageObstacle(attempt.outbox());
+        if (obstacle == null && current.awaitEarlierCommits() && attempt.pending().getAsBoolean()) {
             return ticket();
         }
         attempt.end((obstacle != null) ? MessageAttempt.Verdict.UNSUPPORTED : MessageAttempt.Verdict.INTERRUPTED,

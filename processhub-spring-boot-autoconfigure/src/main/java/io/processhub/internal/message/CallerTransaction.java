@@ -78,8 +78,9 @@ final class CallerTransaction implements TransactionSynchronization {
         }
         boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
         for (Object bound : TransactionSynchronizationManager.getResourceMap().values()) {
-            if (!readOnly && bound instanceof ConnectionHolder holder && delivery.requireDatabase()
-                .join(holder.getConnection()) instanceof TransactionalStore.SharedTransaction shared) {
+            TransactionalStore.SharedTransaction shared = (!readOnly && bound instanceof ConnectionHolder holder)
+                    ? delivery.requireDatabase().join(holder.getConnection()) : null;
+            if (shared != null) {
                 CallerTransaction joined = new CallerTransaction(delivery, shared);
                 TransactionSynchronizationManager.registerSynchronization(joined);
                 return joined;

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -122,7 +123,7 @@ public final class MessageDelivery implements MessageOutbox {
         return database;
     }
 
-    long now() {
+    public long now() {
         return this.settings.entities().clock().millis();
     }
 
@@ -230,9 +231,9 @@ public final class MessageDelivery implements MessageOutbox {
 
     private boolean isStored(StoredMessage message) {
         try {
-            return withConnection(
-                    () -> requireDatabase().messages().find(message.slot()) instanceof StoredMessage stored
-                            && stored.id().equals(message.id()));
+            return withConnection(() -> Optional.ofNullable(requireDatabase().messages().find(message.slot())))
+                .filter((stored) -> stored.id().equals(message.id()))
+                .isPresent();
         }
         catch (RuntimeException ex) {
             report(message.receiver(), ex);

@@ -281,9 +281,11 @@ public final class ChildState {
         if (database == null) {
             return "the state is not stored in the application's database. Set processhub.durability.store to jdbc and keep the type durable, or make the change outside the transaction";
         }
-        return database.isInstalled()
-                ? "the child started before the tables for transactions were found. Restart the child"
-                : TransactionalStore.NOT_INSTALLED;
+        if (!database.isInstalled()) {
+            return TransactionalStore.NOT_INSTALLED;
+        }
+        abandon("it started before the tables for transactions were found");
+        return "the child started before the tables for transactions were found, and now restarts to use them";
     }
 
     /**
@@ -312,6 +314,22 @@ public final class ChildState {
         });
         used.confirm();
         return used;
+    }
+
+    /**
+     * Wait until the changes of earlier calls are committed, and return whether they are.
+     */
+    public boolean awaitEarlierCommits() {
+        OwnedState state = owned();
+        try {
+            if (state != null) {
+                state.writes().confirm();
+            }
+            return state == null || !isAbandoned();
+        }
+        catch (ChildStateException ex) {
+            return false;
+        }
     }
 
     /** Replace or cancel the alarm, and return the writer that confirms the change. */

@@ -3,10 +3,12 @@ package io.processhub.internal.persistence;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * {@link CheckpointWriter}, so that writes reach the store in the order of the changes.
  */
 public final class ConfirmedWrites {
+
+    private static final int MAX_PREFETCHED = 512;
+
+    private final Map<List<UUID>, KeyLookup> prefetched = new ConcurrentHashMap<>(0);
 
     private final ChildKey key;
 
@@ -106,16 +112,37 @@ public final class ConfirmedWrites {
      *
      * @param storedKeys how many of the journal's keys were stored when the query began
      */
-    public record KeyLookup(long storedKeys, CompletableFuture<@Nullable Receipt> result) {
+    private record KeyLookup(long storedKeys, CompletableFuture<@Nullable Receipt> result) {
+    }
+
+    /** An earlier version stored a key under its hash instead of its identity. */
+    private static List<UUID> idsOf(UUID hash, @Nullable UUID identity) {
+        return (identity != null) ? List.of(identity, hash) : List.of(hash);
+    }
+
+    private KeyLookup lookUp(StateRow row, List<UUID> ids) {
+        return new KeyLookup(this.storedKeys.get(), row.findKey(ids));
+    }
+
+    /** Begin to look up the key of a call that will be admitted later. */
+    public void prefetch(StateRow row, UUID hash, @Nullable UUID identity) {
+        if (this.prefetched.size() < MAX_PREFETCHED) {
+            this.prefetched.put(idsOf(hash, identity), lookUp(row, idsOf(hash, identity)));
+        }
     }
 
     /**
-     * Begin to look up a key. An earlier version stored it under its hash instead of its
-     * identity.
+     * Use an early query only if it found nothing, because a stored key may have changed
+     * since.
      */
-    public KeyLookup lookUp(StateRow row, UUID hash, @Nullable UUID identity) {
-        return new KeyLookup(this.storedKeys.get(),
-                row.findKey((identity != null) ? List.of(identity, hash) : List.of(hash)));
+    private KeyLookup takeOrLookUp(StateRow row, List<UUID> ids) {
+        KeyLookup early = this.prefetched.remove(ids);
+        if (early == null) {
+            // Drop the queries of calls that have timed out.
+            this.prefetched.clear();
+        }
+        return (early != null && early.result().handle((found, failure) -> found == null && failure == null).join())
+                ? early : lookUp(row, ids);
     }
 
     /**
@@ -124,7 +151,7 @@ public final class ConfirmedWrites {
      */
     public StateJournal.Admission admit(StateJournal.KeyedCall call, @Nullable StateRow row, Instant now) {
         while (row != null) {
-            KeyLookup lookup = lookUp(row, call.hash(), call.receipt().identity());
+            KeyLookup lookup = takeOrLookUp(row, idsOf(call.hash(), call.receipt().identity()));
             Receipt stored = await(lookup);
             synchronized (this.lane) {
                 if (this.journal.coversKeysAfter(lookup.storedKeys())) {
@@ -175,6 +202,15 @@ public final class ConfirmedWrites {
      * is restarted
      */
     public void confirm() {
+        confirm(() -> {
+        });
+    }
+
+    /**
+     * Confirm as {@link #confirm()} does, without waiting for changes that follow the
+     * given action.
+     */
+    void confirm(Runnable beforeWaiting) {
         long before = this.flushedKeys;
         if (!isPending()) {
             this.storedKeys.accumulateAndGet(before, Math::max);
@@ -182,7 +218,9 @@ public final class ConfirmedWrites {
         }
         flush();
         long keys = this.flushedKeys;
-        String problem = this.lane.awaitConfirmation(this.timeout);
+        long awaited = this.lane.required();
+        beforeWaiting.run();
+        String problem = this.lane.awaitConfirmation(awaited, this.timeout);
         // Treat the write as unconfirmed if the lease has expired, because another member
         // may already have started the child without this write.
         if (problem == null && !this.execution.holdsClaim()) {

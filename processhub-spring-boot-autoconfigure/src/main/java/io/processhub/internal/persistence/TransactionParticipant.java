@@ -96,6 +96,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
         TransactionParticipant participant = new TransactionParticipant(unit, execution);
         String obstacle = null;
         try {
+            UnitOfWork.requireCommitted();
             obstacle = participant.connect();
             if (execution != null) {
                 unit.flush();
@@ -121,8 +122,11 @@ public final class TransactionParticipant implements TransactionSynchronization 
             return obstacle;
         }
         for (Object bound : TransactionSynchronizationManager.getResourceMap().values()) {
-            if (bound instanceof ConnectionHolder holder && !belongsToOuter(bound)
-                    && database.join(holder.getConnection()) instanceof SharedTransaction joined) {
+            if (!(bound instanceof ConnectionHolder holder) || belongsToOuter(bound)) {
+                continue;
+            }
+            SharedTransaction joined = database.join(holder.getConnection());
+            if (joined != null) {
                 this.resource = bound;
                 this.shared = joined;
                 if (this.unit.isFenced()) {

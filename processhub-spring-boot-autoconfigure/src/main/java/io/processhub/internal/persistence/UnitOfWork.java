@@ -51,6 +51,8 @@ public final class UnitOfWork {
 
     private @Nullable MessageOutbox outbox;
 
+    private @Nullable Runnable next;
+
     private boolean entered;
 
     private boolean inMethod;
@@ -275,6 +277,7 @@ public final class UnitOfWork {
 
     /** Commit what a method has done before it returned an incomplete future. */
     public void suspend() {
+        this.next = null;
         boolean committedBefore = this.transaction.hasCommitted();
         finish(null);
         if (this.state != null && !committedBefore && !this.transaction.hasTakenEffect()) {
@@ -300,12 +303,39 @@ public final class UnitOfWork {
                 lock();
                 this.child.stage((journal) -> journal.apply(changes));
             }
-            this.state.writes().confirm();
+            this.state.writes().confirm(this::handOn);
         }
         else if (!changes.isEmpty()) {
             commitMessages(changes.messages());
         }
         committed(changes);
+    }
+
+    /**
+     * Let the next call begin as soon as this one's changes are queued for their commit.
+     */
+    public void pipeline(Runnable nextCall) {
+        this.next = nextCall;
+    }
+
+    private void handOn() {
+        Runnable nextCall = this.next;
+        this.next = null;
+        if (nextCall != null && this.copy != null) {
+            this.copy.unlock();
+            nextCall.run();
+        }
+    }
+
+    /**
+     * Wait until the state that the current thread may have read is committed.
+     * @throws ChildStateException if it is not
+     */
+    public static void requireCommitted() {
+        UnitOfWork unit = CURRENT.get();
+        if (unit != null && !unit.child.awaitEarlierCommits()) {
+            throw new ChildStateException(unit.child.key(), "the commit of an earlier call was not confirmed", null);
+        }
     }
 
     private void commitMessages(List<MessageChange> messages) {

@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -21,7 +22,6 @@ import io.processhub.internal.state.HandoverType;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.ChildTypes;
-import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.ResolvableType;
@@ -55,8 +55,10 @@ public final class StateReader {
     /** Return what is stored for an entity, or {@code null} if nothing is. */
     public @Nullable Listed find(ChildKey key) {
         for (StateStore source : storesOf(EntityKeys.type(key))) {
-            Listed found = guarded(() -> (source.catalog() instanceof EntityCatalog catalog) ? catalog.find(key)
-                    : (source.peek(key) instanceof StoredState stored) ? Listed.of(key, stored.bytes()) : null);
+            EntityCatalog catalog = source.catalog();
+            Listed found = guarded(() -> (catalog != null) ? Optional.ofNullable(catalog.find(key))
+                    : Optional.ofNullable(source.peek(key)).map((stored) -> Listed.of(key, stored.bytes())))
+                .orElse(null);
             if (found != null) {
                 return found;
             }
@@ -79,7 +81,8 @@ public final class StateReader {
                 ChildKey.of(base + Objects.toString(after, "")).value(), limit + 1);
         List<Listed> found = new ArrayList<>();
         for (StateStore source : storesOf(type)) {
-            if (!(source.catalog() instanceof EntityCatalog catalog)) {
+            EntityCatalog catalog = source.catalog();
+            if (catalog == null) {
                 throw new ProcessHubException("The entities of type '" + type
                         + "' cannot be listed, because they are in a custom EntityStore. Query that store directly.");
             }

@@ -95,7 +95,8 @@ public final class WatchNotifications implements Runnable {
 
     public void receive(Message.Watching message) {
         message.changed().forEach(this.watches::changed);
-        if (this.peers.get(message.node()) instanceof Peer peer) {
+        Peer peer = this.peers.get(message.node());
+        if (peer != null) {
             message.ended().forEach(peer.watched()::remove);
             for (ChildKey key : message.watched()) {
                 // The state may have been written between the watcher's first read and
@@ -108,7 +109,8 @@ public final class WatchNotifications implements Runnable {
     }
 
     private void send(String node) {
-        if (this.peers.get(node) instanceof Peer peer) {
+        Peer peer = this.peers.get(node);
+        if (peer != null) {
             List<ChildKey> watched = new ArrayList<>();
             List<ChildKey> ended = new ArrayList<>();
             take(peer.unannounced()).forEach((key) -> (this.watches.keys().contains(key) ? watched : ended).add(key));

@@ -129,8 +129,10 @@ public final class Watches {
 
     private void read(String type, List<ChildKey> keys) {
         Map<ChildKey, List<Watcher<?>>> joined = new HashMap<>();
-        keys.forEach((key) -> joined.put(key, (this.subscriptions.get(key) instanceof Subscription subscription)
-                ? List.copyOf(subscription.joining) : List.of()));
+        for (ChildKey key : keys) {
+            Subscription subscription = this.subscriptions.get(key);
+            joined.put(key, (subscription != null) ? List.copyOf(subscription.joining) : List.of());
+        }
         Map<ChildKey, StoredState> found = new HashMap<>();
         if (!type.isEmpty()) {
             this.reader.storesOf(type).forEach((store) -> found.putAll(store.peekAll(keys)));
@@ -139,7 +141,8 @@ public final class Watches {
             StoredState stored = found.get(key);
             boolean current = stored != null && (EntityKeys.isEntity(key)
                     || this.registry.apply(key).filter((row) -> row.startId() == stored.startId()).isPresent());
-            if (this.subscriptions.get(key) instanceof Subscription subscription && typeOf(key).equals(type)) {
+            Subscription subscription = this.subscriptions.get(key);
+            if (subscription != null && typeOf(key).equals(type)) {
                 subscription.update(type, current ? stored : null, watchers);
             }
         });
@@ -156,7 +159,7 @@ public final class Watches {
     private record Value(String type, byte @Nullable [] state) {
     }
 
-    private final class Subscription {
+    private static final class Subscription {
 
         private final Set<Watcher<?>> watchers = ConcurrentHashMap.newKeySet();
 

@@ -243,17 +243,21 @@ public final class CheckpointWriter {
         put(state);
     }
 
+    /** Return the sequence number of the latest state that must be confirmed. */
+    public synchronized long required() {
+        return this.required;
+    }
+
     public synchronized boolean hasUnconfirmed() {
         return this.confirmed < this.required;
     }
 
     /**
-     * Wait until the states queued for confirmation so far are confirmed. An interrupt
-     * does not end the wait, because that would turn an orderly stop into a failed write.
+     * Wait until the states up to a sequence number are confirmed. An interrupt does not
+     * end the wait, because that would turn an orderly stop into a failed write.
      * @return why they are not confirmed, or null if they are
      */
-    public synchronized @Nullable String awaitConfirmation(Duration timeout) {
-        long awaited = this.required;
+    public synchronized @Nullable String awaitConfirmation(long awaited, Duration timeout) {
         awaitUninterruptibly(() -> this.confirmed >= awaited || !this.writing, timeout);
         Throwable failure = this.lastFailure;
         if (this.confirmed >= awaited) {

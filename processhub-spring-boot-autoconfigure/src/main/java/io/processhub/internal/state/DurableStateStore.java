@@ -189,7 +189,8 @@ public final class DurableStateStore implements StateStore {
 
     @Override
     public @Nullable EntityCatalog catalog() {
-        return (database() instanceof TransactionalStore database) ? database.catalog() : null;
+        TransactionalStore database = database();
+        return (database != null) ? database.catalog() : null;
     }
 
     @Override

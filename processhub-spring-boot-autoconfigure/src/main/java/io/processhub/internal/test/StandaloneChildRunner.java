@@ -1,12 +1,15 @@
 package io.processhub.internal.test;
 
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -42,7 +45,9 @@ import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.IdempotencyKey;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
+import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.OutgoingCall;
+import io.processhub.internal.message.MessageEncoder;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -64,6 +69,7 @@ import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.internal.type.EarlyContext;
+import io.processhub.internal.type.InjectedState;
 import io.processhub.restart.ExitReason;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +97,7 @@ public final class StandaloneChildRunner {
 
     private final ChildKey key;
 
-    private final HandoverType handover;
+    private final Type stateType;
 
     private final StateCodec bytes;
 
@@ -134,11 +140,19 @@ public final class StandaloneChildRunner {
     public record Bean(Class<?> type, Function<ChildContext<@Nullable Object>, ?> constructor,
             UnaryOperator<ChildContext<@Nullable Object>> decorator, @Nullable Duration idleTimeout) {
 
+        @Nullable Type ownedType() {
+            return InjectedState.declaredBy(ResolvableType.forClass(this.type), null);
+        }
+
         /** Describe an existing instance. */
         public static Bean of(ChildProcess<?> child, Class<?> type) {
             return new Bean(type, (_) -> child, UnaryOperator.identity(), null);
         }
 
+    }
+
+    /** An initial state as another version of the child has stored it. */
+    public record RawState(String json) {
     }
 
     /** One incarnation, and the signals that it has sent. */
@@ -229,12 +243,15 @@ public final class StandaloneChildRunner {
         this.json = ValueJson.of(modules);
         this.key = spec.key();
         this.bean = bean;
-        this.handover = HandoverType.of(ResolvableType.forClass(bean.type()));
+        this.stateType = Objects.requireNonNullElse(bean.ownedType(),
+                HandoverType.of(ResolvableType.forClass(bean.type())).state());
         LeaseDeadline lease = new LeaseDeadline(this.clock, false, Duration.ZERO);
         StateSerializer serializer = new JsonStateSerializer(this.json);
         this.bytes = new StateCodec(serializer, StateSettings.DEFAULT_MAX_STATE_SIZE);
         this.states = new SingleStateStore((state != null) ? new StoredState(isEntity() ? EntityKeys.START_ID : START,
-                0, 1, this.bytes.writeUnverified(this.key, state, this.handover.state())) : null);
+                0, 1, (state instanceof RawState raw) ? raw.json().getBytes(StandardCharsets.UTF_8)
+                        : this.bytes.writeUnverified(this.key, state, this.stateType))
+                : null);
         Checkpoints checkpoints = new Checkpoints(new StateSettings(this.states, serializer,
                 StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT,
                 new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout()), MessageSettings.DEFAULT));
@@ -298,6 +315,16 @@ public final class StandaloneChildRunner {
         if (!calls.isEmpty()) {
             deliver(calls);
         }
+    }
+
+    void deliver(MessageAttempt attempt) {
+        deliver(List.of(attempt.toCall(MEMBER, this.json, MessageEncoder.contextOf(attempt.message()))));
+    }
+
+    /** Return the latest persisted state as JSON. */
+    public Optional<String> stateJson() {
+        return Optional.ofNullable(StateEnvelope.decode(this.states.bytes()).state())
+            .map((state) -> new String(state, StandardCharsets.UTF_8));
     }
 
     /** Pass calls to the child, activating it first if it is an entity. */
@@ -492,13 +519,12 @@ public final class StandaloneChildRunner {
     /** Return the latest persisted state, or {@code null} if there is none. */
     public @Nullable Object state() {
         byte[] newest = StateEnvelope.decode(this.states.bytes()).state();
-        return (newest != null) ? this.bytes.read(this.key, newest, this.handover.state()) : null;
+        return (newest != null) ? this.bytes.read(this.key, newest, this.stateType) : null;
     }
 
     /** Serialize and deserialize a state, to obtain it as the next incarnation would. */
     public Object copy(Object state) {
-        return this.bytes.read(this.key, this.bytes.write(this.key, state, this.handover.state()),
-                this.handover.state());
+        return this.bytes.read(this.key, this.bytes.write(this.key, state, this.stateType), this.stateType);
     }
 
     public String stack() {
@@ -581,7 +607,7 @@ public final class StandaloneChildRunner {
         @SuppressWarnings("unchecked")
         public Instance create(ChildSpec spec) {
             Object decoded = this.format.decode(encode(spec), this.args);
-            EarlyContext context = new EarlyContext(spec, decoded);
+            EarlyContext context = new EarlyContext(spec, decoded, this.bean.ownedType());
             Object instance = this.bean.constructor().apply(context);
             return new Instance() {
 
@@ -603,6 +629,11 @@ public final class StandaloneChildRunner {
                 @Override
                 public @Nullable Object args() {
                     return decoded;
+                }
+
+                @Override
+                public @Nullable InjectedState state() {
+                    return context.state();
                 }
 
                 @Override

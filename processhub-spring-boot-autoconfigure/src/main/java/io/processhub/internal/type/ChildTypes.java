@@ -115,6 +115,11 @@ public interface ChildTypes {
         return null;
     }
 
+    /** Return whether a call may begin before the previous one has been committed. */
+    default boolean isPipelined(String type) {
+        return false;
+    }
+
     /** Return the entity types that implement an interface. */
     default List<String> entityTypes(Class<?> api) {
         return List.of();

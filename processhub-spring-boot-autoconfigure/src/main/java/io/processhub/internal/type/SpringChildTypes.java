@@ -377,6 +377,12 @@ public final class SpringChildTypes
     }
 
     @Override
+    public boolean isPipelined(String type) {
+        ChildType known = this.types.get(type);
+        return known != null && known.annotation().pipelined();
+    }
+
+    @Override
     public boolean hasAlarms(String type) {
         ChildType known = this.types.get(type);
         return known != null && known.hasAlarms();

@@ -39,8 +39,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @Import({ Accounts.Durable.class, Accounts.InMemory.class, Accounts.Ordinary.class, Accounts.Running.class,
-        Accounts.Parallel.class, Accounts.Stateless.class, Accounts.Expiring.class, Accounts.ExpiringInMemory.class,
-        Accounts.Env.class })
+        Accounts.Parallel.class, Accounts.Stateless.class, Accounts.Serial.class, Accounts.Expiring.class,
+        Accounts.ExpiringInMemory.class, Accounts.Env.class })
 public class Accounts {
 
     private static final Map<String, Script> scripts = new ConcurrentHashMap<>();
@@ -233,6 +233,15 @@ public class Accounts {
     static class ExpiringInMemory extends Bean {
 
         ExpiringInMemory(State<Entries> state, ChildContext<Void> child, Env env) {
+            super(state, child, env);
+        }
+
+    }
+
+    @HubProcess(value = "serial", idleTimeout = "1000h", pipelined = false)
+    static class Serial extends Bean {
+
+        Serial(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
         }
 

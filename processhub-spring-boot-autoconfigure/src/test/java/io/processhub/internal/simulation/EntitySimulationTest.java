@@ -13,6 +13,7 @@ import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -35,6 +36,17 @@ class EntitySimulationTest {
             "retains an entity in LocalChildren", Mutant.REPLY_NOT_HELD, "a reply of", Mutant.RECEIPT_NOT_FOUND,
             "took effect twice", Mutant.NEXT_ALARM_CLEARED, "has not fired", Mutant.ALARM_NOT_INDEXED, "has not fired");
 
+    private static final Map<Mutant, String> TRANSACTION_SYMPTOMS = Map.of(Mutant.FAILED_CALL_COMMITS,
+            "rolled-back change", Mutant.ROLLBACK_KEEPS_STATE, "rolled-back change", Mutant.SAVEPOINT_IGNORED,
+            "rolled-back change", Mutant.INNER_COMMITS_OUTER, "state and SQL disagree", Mutant.KEY_NOT_COMMITTED,
+            "took effect twice", Mutant.MESSAGE_NOT_CONSUMED, "took effect twice", Mutant.COMMIT_NOT_ADOPTED,
+            "state and SQL disagree", Mutant.PIPELINE_NOT_WRITTEN, "a reply contradicts");
+
+    @Test
+    void stateSqlKeysAndMessagesCommitTogether() {
+        Seeds.run(30, TransactionRun::play);
+    }
+
     @ParameterizedTest
     @MethodSource("strategies")
     void acknowledgedCallsTakeEffectOnceAndIdleEntitiesLeaveNothingBehind(PartitionToleranceStrategy tolerance) {
@@ -52,7 +64,7 @@ class EntitySimulationTest {
     @MethodSource("mutants")
     void simulationDetectsMutant(Mutant mutant) throws Exception {
         MutantLoader loader = new MutantLoader(mutant);
-        String symptom = Objects.requireNonNull(SYMPTOMS.get(mutant));
+        String symptom = Objects.requireNonNull(SYMPTOMS.getOrDefault(mutant, TRANSACTION_SYMPTOMS.get(mutant)));
         DetectingSeeds.assertDetected(mutant, MOST_SEEDS, (seed) -> failure(loader, seed).contains(symptom));
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
     }

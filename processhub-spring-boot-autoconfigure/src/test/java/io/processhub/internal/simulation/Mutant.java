@@ -124,7 +124,33 @@ enum Mutant {
     NEXT_ALARM_CLEARED(RunKind.ENTITIES, "StateJournal", Change.NO, "isAlarmReplacedSince"),
 
     /** Alarms: the store does not index the alarm, so a passivated entity never wakes. */
-    ALARM_NOT_INDEXED(RunKind.ENTITIES, "StateEnvelope", Change.NO, "alarmOf");
+    ALARM_NOT_INDEXED(RunKind.ENTITIES, "StateEnvelope", Change.NO, "alarmOf"),
+
+    /** Rollback: a business exception commits the changes before it. */
+    FAILED_CALL_COMMITS(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "dropPending"),
+
+    /** Rollback: the state survives the rollback of the application's transaction. */
+    ROLLBACK_KEEPS_STATE(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "rolledBack"),
+
+    /** Rollback: the state survives a rollback to a savepoint. */
+    SAVEPOINT_IGNORED(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "rollBackTo"),
+
+    /** Commit: an independent transaction commits the changes of the enclosing one. */
+    INNER_COMMITS_OUTER(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "wouldCommitOuterChanges"),
+
+    /** Commit: the idempotency key is left out. */
+    KEY_NOT_COMMITTED(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "keyToStore"),
+
+    /** Commit: the delivered message stays in the table. */
+    MESSAGE_NOT_CONSUMED(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "messageToConsume"),
+
+    /**
+     * Commit: the instance continues from its state before the application's transaction.
+     */
+    COMMIT_NOT_ADOPTED(RunKind.TRANSACTIONS, "StateJournal", Change.NO, "applyWritten"),
+
+    /** Commit: pipelined calls are answered without their shared write. */
+    PIPELINE_NOT_WRITTEN(RunKind.TRANSACTIONS, "StateJournal", Change.NO, "takeStaged");
 
     /**
      * The kind of simulation run that exposes a mutant that needs no scripted scenario.
@@ -147,7 +173,10 @@ enum Mutant {
         ENTITIES,
 
         /** Entities receive calls under {@code divergence}. */
-        DIVERGING_ENTITIES
+        DIVERGING_ENTITIES,
+
+        /** Calls and messages use transactions. */
+        TRANSACTIONS
 
     }
 
@@ -212,7 +241,8 @@ enum Mutant {
     }
 
     boolean concernsEntities() {
-        return this.runKind == RunKind.ENTITIES || this.runKind == RunKind.DIVERGING_ENTITIES;
+        return this.runKind == RunKind.ENTITIES || this.runKind == RunKind.DIVERGING_ENTITIES
+                || this.runKind == RunKind.TRANSACTIONS;
     }
 
     /** Return the simple name of the mutated class. */

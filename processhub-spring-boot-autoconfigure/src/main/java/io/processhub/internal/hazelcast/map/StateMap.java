@@ -67,7 +67,8 @@ final class StateMap implements EntityCatalog {
 
     @Override
     public @Nullable Listed find(ChildKey key) {
-        return (get(key) instanceof StoredState stored) ? Listed.of(key, stored.bytes()) : null;
+        StoredState stored = get(key);
+        return (stored != null) ? Listed.of(key, stored.bytes()) : null;
     }
 
     @Override
@@ -84,8 +85,7 @@ final class StateMap implements EntityCatalog {
             .toList();
         Map<StateKey, StateEntry> entries = map.getAll(new HashSet<>(keys));
         return keys.stream()
-            .map((key) -> Listed.of(key.child(),
-                    (entries.get(key) instanceof StateEntry entry) ? entry.state().bytes() : null))
+            .map((key) -> Listed.of(key.child(), entries.containsKey(key) ? entries.get(key).state().bytes() : null))
             .toList();
     }
 

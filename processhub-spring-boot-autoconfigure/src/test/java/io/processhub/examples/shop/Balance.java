@@ -1,0 +1,7 @@
+package io.processhub.examples.shop;
+
+record Balance(long cents) {
+
+    static final Balance ZERO = new Balance(0);
+
+}

@@ -1,0 +1,30 @@
+package io.processhub.examples.shop;
+
+import java.time.Duration;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.HubProcess;
+import io.processhub.State;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionOperations;
+
+@HubProcess("copier")
+record Copier(State<Long> position, TransactionOperations transactions,
+        JdbcTemplate jdbc) implements ChildProcess<Void> {
+
+    public void run(ChildContext<Void> child) throws InterruptedException {
+        while (child.isActive()) {
+            transactions.executeWithoutResult((status) -> {
+                for (long id : jdbc.queryForList("select id from source where id > ? order by id limit 100", Long.class,
+                        position.orElse(0L))) {
+                    jdbc.update("insert into target values (?)", id);
+                    position.set(id);
+                }
+            });
+            child.sleep(Duration.ofMillis(100));
+        }
+    }
+
+}

@@ -1,0 +1,348 @@
+package io.processhub.internal.simulation;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.message.DeliveryRules;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.Attachments;
+import io.processhub.internal.runtime.MessageChange;
+import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.runtime.StateEnvelope.Receipt;
+import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.state.CallTransaction;
+import io.processhub.internal.state.CallTransaction.Trigger;
+import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.state.StateJournal.Admission;
+import io.processhub.internal.state.StateRows;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Runs calls and messages through the real {@link CallTransaction}, {@link StateJournal}
+ * and fencing rule. Instances are replaced while they keep running, methods fail at any
+ * point, and commits fail, arrive late or lose their responses.
+ * <p>
+ * A state is a list of unique entries. Request {@code 7} adds {@code r7} and sends
+ * {@code m7}, whose compensation is {@code c7}. An entry with a {@code +} also has an SQL
+ * row, and {@code x} is only ever added by work that is rolled back.
+ */
+final class TransactionRun {
+
+    private static final ChildKey KEY = EntityKeys.of("wallet", "w");
+
+    private static final int REQUESTS = 40;
+
+    private final Scheduler scheduler;
+
+    private final List<Instance> instances = new ArrayList<>();
+
+    private final Map<Integer, String> replies = new HashMap<>();
+
+    private final List<String> sqlRows = new ArrayList<>();
+
+    private final Map<UUID, Receipt> keys = new HashMap<>();
+
+    private final Map<String, StoredMessage> messages = new LinkedHashMap<>();
+
+    /**
+     * Messages that an instance has read, and may execute after another has consumed
+     * them.
+     */
+    private final List<StoredMessage> read = new ArrayList<>();
+
+    private StoredState row = new StoredState(0, 0, 0, null);
+
+    private TransactionRun(long seed) {
+        this.scheduler = new Scheduler(seed);
+    }
+
+    static void play(long seed) {
+        TransactionRun run = new TransactionRun(seed);
+        for (int step = 0; run.replies.size() < REQUESTS || !run.pending().isEmpty(); step++) {
+            assertThat(step).as("steps until all work is done").isLessThan(50_000);
+            run.step();
+            run.scheduler.run(Duration.ofMillis(10), () -> {
+            });
+        }
+    }
+
+    private int any(int bound) {
+        return this.scheduler.random().nextInt(bound);
+    }
+
+    private List<StoredMessage> pending() {
+        return this.messages.values()
+            .stream()
+            .filter((message) -> message.status() == StoredMessage.Status.PENDING)
+            .toList();
+    }
+
+    private void step() {
+        if (this.instances.isEmpty() || this.scheduler.chance(0.02)) {
+            this.instances.add(new Instance());
+        }
+        if (this.instances.size() > 3) {
+            this.instances.removeFirst();
+        }
+        Instance instance = this.instances.get(any(this.instances.size()));
+        switch (any(5)) {
+            case 0 -> instance.flush();
+            case 1 -> pending().stream().findFirst().ifPresent(this.read::add);
+            case 2 -> {
+                if (!this.read.isEmpty() && instance.flush()) {
+                    instance.deliver(this.read.removeLast());
+                }
+            }
+            default -> instance.request(any(REQUESTS));
+        }
+    }
+
+    private static String text(byte @Nullable [] bytes) {
+        return (bytes != null) ? new String(bytes, StandardCharsets.UTF_8) : "";
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private List<String> entries() {
+        return List.of(text(this.row.bytes()).split(" ", -1));
+    }
+
+    private boolean apply(List<MessageChange> changes) {
+        if (changes.stream()
+            .anyMatch((change) -> change instanceof MessageChange.Consume(StoredMessage message)
+                    && !pending().contains(message))) {
+            return false;
+        }
+        for (MessageChange change : changes) {
+            switch (change) {
+                case MessageChange.Send(StoredMessage message) -> this.messages.put(message.slot(), message);
+                case MessageChange.Consume(StoredMessage message) -> this.messages.remove(message.slot());
+                case MessageChange.Cancel(String slot) -> this.messages.remove(slot);
+            }
+        }
+        return true;
+    }
+
+    private void audit() {
+        List<String> entries = entries();
+        assertThat(entries).as("a rolled-back change was stored").doesNotContain("x");
+        List<String> effects = entries.stream()
+            .map((entry) -> entry.replace("+", ""))
+            .collect(Collectors.toCollection(ArrayList::new));
+        pending().forEach((message) -> effects.add(message.call().args()));
+        assertThat(effects).as("a call took effect twice").doesNotHaveDuplicates();
+        assertThat(entries.stream().filter((entry) -> entry.endsWith("+")).toList()).as("state and SQL disagree")
+            .isEqualTo(this.sqlRows);
+        for (int i = 0; i < REQUESTS; i++) {
+            boolean applied = effects.contains("r" + i);
+            assertThat(Stream.of("m" + i, "c" + i).filter(effects::contains).count()).as("messages of request %d", i)
+                .isEqualTo(applied ? 1 : 0);
+            assertThat(this.replies.get(i)).as("a reply contradicts the store")
+                .isNotEqualTo(applied ? "refused" : "done");
+        }
+    }
+
+    private final class Instance {
+
+        private final TransactionRun run = TransactionRun.this;
+
+        private final long epoch = this.run.row.epoch() + 1;
+
+        private final int writer = any(3);
+
+        private final StateJournal journal;
+
+        /** The replies of pipelined calls. */
+        private final List<Runnable> waiting = new ArrayList<>();
+
+        private long version;
+
+        Instance() {
+            this.run.row = Objects.requireNonNull(StateRows
+                .applyToEntity(new StateCommand.Open(new StateClaim(KEY, 0, this.epoch)), this.run.row, this.writer));
+            this.version = this.run.row.version();
+            this.journal = new StateJournal(this.run.row.bytes(), Duration.ofDays(1), () -> true);
+        }
+
+        private boolean isAlive() {
+            return this.run.instances.contains(this);
+        }
+
+        private boolean survives(boolean condition) {
+            if (!condition) {
+                this.run.instances.remove(this);
+            }
+            return isAlive();
+        }
+
+        private boolean store(long attempt, byte @Nullable [] content, Attachments attachments, List<String> sql) {
+            StoredState next = new StoredState(0, this.epoch, attempt, StateEnvelope.decode(content).state());
+            if (StateRows.applyToEntity(new StateCommand.Save(KEY, next), this.run.row, this.writer) != next
+                    || !apply(attachments.messages())) {
+                return false;
+            }
+            this.run.row = next;
+            this.run.keys.putAll(attachments.receipts());
+            this.run.sqlRows.addAll(sql);
+            audit();
+            return true;
+        }
+
+        /**
+         * Send a commit, and return whether it was acknowledged. If not, it may be
+         * applied now, later or never.
+         */
+        private boolean commit(byte[] content, Attachments attachments, List<String> sql) {
+            long attempt = ++this.version;
+            int fault = any(20);
+            if (fault == 0) {
+                this.run.scheduler.after(this.run.scheduler.millis(0, 300),
+                        () -> store(attempt, content, attachments, sql));
+            }
+            return fault > 1 && store(attempt, content, attachments, sql) && fault > 2;
+        }
+
+        boolean flush() {
+            byte[] staged = this.journal.takeStaged();
+            if (isAlive() && survives(staged == null || commit(staged, this.journal.takeAttachments(), List.of()))) {
+                this.waiting.forEach(Runnable::run);
+            }
+            this.waiting.clear();
+            return isAlive();
+        }
+
+        void request(int number) {
+            UUID key = new UUID(0, number);
+            Instant now = this.run.scheduler.now();
+            Admission admission = this.journal.admit(
+                    new StateJournal.KeyedCall(key, new Receipt(0, now.toEpochMilli(), null), true, true),
+                    this.run.keys.get(key), now);
+            String reply;
+            if (admission instanceof Admission.Execute call) {
+                reply = execute(new Trigger.Key(call), "r" + number);
+                this.journal.release(call);
+            }
+            else {
+                reply = text(((Admission.Replay) admission).reply());
+            }
+            if (!reply.equals("failed")) {
+                this.waiting.add(() -> {
+                    this.run.replies.put(number, reply);
+                    audit();
+                });
+            }
+        }
+
+        void deliver(StoredMessage message) {
+            if (execute(new Trigger.Delivery(message), message.call().args()).equals("refused")
+                    && message.compensation() != null) {
+                apply(DeliveryRules.bury(message, "refused", 0));
+                audit();
+            }
+        }
+
+        private void append(CallTransaction call, String entry) {
+            call.setState(
+                    bytes(text((call.state() != null) ? call.state().value() : this.journal.state()) + " " + entry));
+        }
+
+        private String execute(Trigger trigger, String entry) {
+            CallTransaction call = new CallTransaction(KEY);
+            call.triggeredBy(trigger);
+            String outcome = List.of("done", "done", "done", "failed", "refused").get(any(5));
+            boolean transactional = any(2) == 0;
+            if (transactional) {
+                call.begin(null);
+            }
+            append(call, !outcome.equals("done") ? "x" : transactional ? entry + "+" : entry);
+            if (entry.startsWith("r")) {
+                call.add(new MessageChange.Send(message(entry.substring(1))));
+            }
+            runInnerTransaction(call, transactional);
+            if (transactional && outcome.equals("done")) {
+                call.setReply(bytes(outcome), true);
+                outcome = commitScope(call, List.of(entry + "+")) ? outcome : "failed";
+            }
+            else if (transactional) {
+                call.rolledBack();
+            }
+            CallTransaction.Changes rest = outcome.equals("done") ? call.finish(bytes(outcome))
+                    : call.fail(bytes(outcome), outcome.equals("failed"));
+            if (!rest.isEmpty()) {
+                this.journal.apply(rest);
+            }
+            return outcome;
+        }
+
+        private static StoredMessage message(String number) {
+            return new StoredMessage(number, number, KEY.value(),
+                    new StoredMessage.Invocation(KEY.value(), "", "m" + number),
+                    ValueJson.PLAIN.write(new StoredMessage.Invocation(KEY.value(), "", "c" + number), Object.class),
+                    "{}", 0, 0, StoredMessage.Status.PENDING, 0, null);
+        }
+
+        private void runInnerTransaction(CallTransaction call, boolean transactional) {
+            int kind = any(4);
+            if (kind == 0 && transactional) {
+                call.savepoint(this);
+                append(call, "x");
+                call.rollBackTo(this);
+            }
+            else if (kind == 0) {
+                call.begin(null);
+                append(call, "x");
+                call.rolledBack();
+            }
+            else if (kind == 1 && transactional) {
+                call.begin(null);
+                commitScope(call, List.of());
+            }
+        }
+
+        /**
+         * End an application transaction as {@code TransactionParticipant} does, and
+         * return whether it has committed.
+         */
+        private boolean commitScope(CallTransaction call, List<String> sql) {
+            CallTransaction.Changes changes = call.prepare(false);
+            boolean committed = flush();
+            if (committed && !changes.isEmpty()) {
+                StateJournal.Write write = this.journal.preview(changes);
+                committed = commit(write.bytes(), write.attachments(), sql);
+                if (committed) {
+                    this.journal.applyWritten(changes);
+                }
+                survives(any(10) > 0
+                        && (committed || store(this.version, this.run.row.bytes(), Attachments.NONE, List.of())));
+            }
+            if (committed) {
+                call.committed();
+            }
+            else {
+                call.rolledBack();
+            }
+            return committed;
+        }
+
+    }
+
+}
