@@ -5,26 +5,27 @@ import java.time.Instant;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
-import io.processhub.Handover;
 import io.processhub.HubProcess;
+import io.processhub.State;
 
 @HubProcess(value = "auction", idleTimeout = "10m")
-class Auction implements AuctionApi, Handover<AuctionApi.Status>, AlarmListener {
+class Auction implements AuctionApi, AlarmListener {
+
+    private final State<Status> state;
 
     private final ChildContext<Void> child;
 
     private final Clock clock;
 
-    private Status status = new Status("", 0, false);
-
-    Auction(ChildContext<Void> child, Clock clock) {
+    Auction(State<Status> state, ChildContext<Void> child, Clock clock) {
+        this.state = state;
         this.child = child;
         this.clock = clock;
     }
 
     public void open(Instant deadline) {
         child.setAlarm(deadline);
-        update(new Status(status.bidder(), status.amount(), true));
+        state.set(new Status(status().bidder(), status().amount(), true));
     }
 
     public Status bid(String bidder, long amount) {
@@ -32,32 +33,19 @@ class Auction implements AuctionApi, Handover<AuctionApi.Status>, AlarmListener 
         if (child.alarm().filter(clock.instant()::isBefore).isEmpty()) {
             throw new BidRejected("The auction is not open");
         }
-        if (amount <= status.amount()) {
-            throw new BidRejected("The highest bid is " + status.amount());
+        if (amount <= status().amount()) {
+            throw new BidRejected("The highest bid is " + status().amount());
         }
-        return update(new Status(bidder, amount, true));
+        state.set(new Status(bidder, amount, true));
+        return status();
     }
 
     public void onAlarm() {
-        update(new Status(status.bidder(), status.amount(), false));
-    }
-
-    private Status update(Status next) {
-        status = next;
-        child.save(next);
-        return next;
+        state.set(new Status(status().bidder(), status().amount(), false));
     }
 
     public Status status() {
-        return status;
-    }
-
-    public Status exportState() {
-        return status;
-    }
-
-    public void importState(Status stored) {
-        status = stored;
+        return state.orElse(new Status("", 0, false));
     }
 
 }
