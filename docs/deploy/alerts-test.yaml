@@ -347,3 +347,29 @@ tests:
         eval_time: 7m
         exp_samples:
           - {labels: '{alertname="ProcessHubStateLost"}', value: 1}
+  - name: messages are late briefly, and then for good
+    interval: 1m
+    input_series:
+      - {series: 'processhub_messages_overdue_seconds{job="feeds", hub="default", instance="a"}', values: '30 90 150 0+60x9'}
+      - {series: 'processhub_messages_overdue_seconds{job="feeds", hub="default", instance="b"}', values: '30 90 150 0+60x9'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="ProcessHubMessagesOverdue"}', value: 1}
+  - name: dead letters are counted once, until they are retried
+    interval: 1m
+    input_series:
+      - {series: 'processhub_messages_dead{job="feeds", hub="default", instance="a"}', values: '0 2 2 0'}
+      - {series: 'processhub_messages_dead{job="feeds", hub="default", instance="b"}', values: '0 2 2 0'}
+      - {series: 'processhub_messages_dead{job="feeds", hub="default", instance="drained"}', values: 'NaN NaN NaN NaN'}
+    alert_rule_test:
+      - alertname: ProcessHubDeadLetters
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: feeds, hub: default}
+            exp_annotations: {summary: "Dead letters in hub default: 2."}
+      - alertname: ProcessHubDeadLetters
+        eval_time: 3m

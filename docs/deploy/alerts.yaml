@@ -80,6 +80,16 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations: {summary: "Alarms in hub {{ $labels.hub }} keep failing."}
+      - alert: ProcessHubMessagesOverdue
+        # Every member reports the messages of the whole hub, so the values must not be added up.
+        expr: max by (job, hub) (processhub_messages_overdue_seconds) > 60
+        for: 3m
+        labels: {severity: warning}
+        annotations: {summary: "Messages in hub {{ $labels.hub }} are more than a minute late."}
+      - alert: ProcessHubDeadLetters
+        expr: max by (job, hub) (processhub_messages_dead) > 0
+        labels: {severity: warning}
+        annotations: {summary: "Dead letters in hub {{ $labels.hub }}: {{ $value }}."}
       - alert: ProcessHubStateLost
         expr: sum by (job, hub) (increase(processhub_state_lost_total[15m])) > 0
         labels: {severity: warning}

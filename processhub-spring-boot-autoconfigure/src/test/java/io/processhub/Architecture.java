@@ -85,7 +85,7 @@ final class Architecture {
         table.put("type", List.of("", "protocol", "runtime", "json"));
         table.put("state", List.of("", "protocol", "runtime", "json"));
         table.put("event", List.of("", "runtime"));
-        table.put("monitor", List.of("", "runtime"));
+        table.put("monitor", List.of("", "protocol", "runtime"));
         table.put("persistence", List.of("", "protocol", "runtime", "json", "type", "state"));
         table.put("query", table.get("persistence"));
         table.put("mailbox", with(table.get("persistence"), "monitor", "persistence"));

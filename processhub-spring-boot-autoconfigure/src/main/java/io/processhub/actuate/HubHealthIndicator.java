@@ -9,11 +9,12 @@ import java.util.function.Supplier;
 import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.Quorum;
+import io.processhub.internal.actuate.MessageBacklog;
 import io.processhub.internal.actuate.TlsHealth;
 import io.processhub.internal.actuate.UnhealthyChildren;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
-import io.processhub.internal.monitor.BlockedCode;
+import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.internal.runtime.TlsStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -103,6 +104,10 @@ public final class HubHealthIndicator implements HealthIndicator {
         }
         Optional.ofNullable(vitals.writes().problem()).ifPresent((problem) -> details.put("writes", problem));
         Optional.ofNullable(vitals.alarms().problem()).ifPresent((problem) -> details.put("alarms", problem));
+        MessageBacklog messages = MessageBacklog.of(vitals.messages());
+        if (messages.late() || messages.dead() > 0) {
+            details.put("messages", messages);
+        }
         if (!vitals.stalled().isEmpty()) {
             details.put("stalled", vitals.stalled());
         }

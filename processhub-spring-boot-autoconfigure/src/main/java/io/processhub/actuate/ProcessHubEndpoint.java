@@ -4,16 +4,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.processhub.ChildKey;
 import io.processhub.internal.actuate.AuditTrail;
 import io.processhub.internal.actuate.ChildDetails;
 import io.processhub.internal.actuate.ChildPage;
 import io.processhub.internal.actuate.Dashboard;
 import io.processhub.internal.actuate.EndedChild;
 import io.processhub.internal.actuate.EndpointResponses;
+import io.processhub.internal.actuate.EntityActions;
+import io.processhub.internal.actuate.EntityView;
 import io.processhub.internal.actuate.HubActions;
 import io.processhub.internal.actuate.HubOverview;
 import io.processhub.internal.actuate.HubSummary;
+import io.processhub.internal.actuate.MessageOperations;
 import io.processhub.internal.actuate.MoveJournal;
 import io.processhub.internal.actuate.MovePage;
 import io.processhub.internal.actuate.OperatedHub;
@@ -35,6 +37,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.util.MimeTypeUtils;
 
 /**
  * Actuator endpoint that shows which children run where and why. If its access is
@@ -52,13 +55,14 @@ public final class ProcessHubEndpoint {
     private static final int ACCEPTED = 202;
 
     private static final List<String> PARTS = List.of("members", "children", "child", "ended", "moves", "ring", "plan",
-            "schedules", "state", "summary");
+            "schedules", "state", "summary", "entities", "entity", "messages");
 
     /**
      * The actions that respond only after they have completed. All other actions respond
      * with 202 as soon as they are accepted.
      */
-    private static final Set<String> DONE = Set.of("start", "stop", "pause", "resume", "move");
+    private static final Set<String> DONE = Set.of("start", "stop", "pause", "resume", "move", "discard-message",
+            "replace-state", "delete-entity");
 
     private final List<OperatedHub> hubs;
 
@@ -105,65 +109,106 @@ public final class ProcessHubEndpoint {
     }
 
     /**
+     * Respond like {@link #hub} to a client that prefers HTML. Only the dashboard's page
+     * is HTML; a hub's overview remains JSON.
+     * @param hub the ID of the hub, or {@code dashboard}
+     * @return the page, the overview or a problem
+     */
+    @ReadOperation(produces = MimeTypeUtils.TEXT_HTML_VALUE)
+    public WebEndpointResponse<Object> page(@Selector String hub) {
+        WebEndpointResponse<Object> response = hub(hub);
+        return (response.getContentType() != null) ? response
+                : new WebEndpointResponse<>(response.getBody(), response.getStatus(), MimeTypeUtils.APPLICATION_JSON);
+    }
+
+    /**
      * Return one aspect of a hub. Each part accepts only the parameters listed for it.
      * @param context the security context, which determines whether argument and metadata
      * values are shown
      * @param hub the ID of the hub
      * @param part one of "members", {@code children}, {@code child}, {@code ended},
-     * {@code moves}, {@code ring}, {@code plan}, {@code schedules}, {@code state} and
-     * {@code summary}
+     * {@code moves}, {@code ring}, {@code plan}, {@code schedules}, {@code state},
+     * {@code entities}, {@code entity}, {@code messages} and {@code summary}
      * @param tag the tag to filter by ({@code children})
      * @param member the boot ID or address of the member to filter by ({@code children},
      * {@code moves}) or whose weight would change ({@code plan})
-     * @param state the state to filter by ({@code children})
-     * @param limit the maximum number of entries ({@code children}, {@code moves}, {@code
+     * @param state the state to filter by ({@code children}, {@code messages})
+     * @param limit the maximum number of entries ({@code children}, {@code entities},
+     * {@code messages}, {@code moves}, {@code
      * plan})
-     * @param after the child ID after which the page starts ({@code children}, {@code
+     * @param after the {@code next} value of the previous page ({@code children},
+     * {@code entities}, {@code messages}, {@code
      * plan})
-     * @param id the ID of a child ({@code child}, {@code ended}, {@code moves},
-     * {@code state})
+     * @param id the ID of a child or entity ({@code child}, {@code entity},
+     * {@code ended}, {@code moves}, {@code state})
      * @param join the address of a member that would join ({@code plan})
      * @param leave the boot ID or address of a member that would leave ({@code plan})
      * @param weight the weight of the member that would join or change ({@code plan})
-     * @param type the child type to filter by ({@code children})
+     * @param type the child type to filter by ({@code children}, {@code entities},
+     * {@code entity})
      * @param search a part of the child ID to filter by, in any case ({@code children})
+     * @param prefix the beginning of the IDs to list ({@code entities})
      * @return the requested part, or a problem that explains why the request was rejected
      */
     @ReadOperation
     public WebEndpointResponse<Object> part(SecurityContext context, @Selector String hub, @Selector String part,
             @Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
             @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
-            @Nullable String weight, @Nullable String type, @Nullable String search) {
+            @Nullable String weight, @Nullable String type, @Nullable String search, @Nullable String prefix) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.read(context, part);
         }
-        Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search);
+        Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search, prefix);
         return EndpointResponses.of(OK, () -> part(context, find(hub), part, query));
+    }
+
+    /**
+     * Return one aspect of a hub, without a {@code prefix}.
+     * @param context the security context
+     * @param hub the ID of the hub
+     * @param part the name of the part
+     * @param tag the request parameter of that name
+     * @param member the request parameter of that name
+     * @param state the request parameter of that name
+     * @param limit the request parameter of that name
+     * @param after the request parameter of that name
+     * @param id the request parameter of that name
+     * @param join the request parameter of that name
+     * @param leave the request parameter of that name
+     * @param weight the request parameter of that name
+     * @param type the request parameter of that name
+     * @param search the request parameter of that name
+     * @return the response
+     */
+    public WebEndpointResponse<Object> part(SecurityContext context, String hub, String part, @Nullable String tag,
+            @Nullable String member, @Nullable String state, @Nullable String limit, @Nullable String after,
+            @Nullable String id, @Nullable String join, @Nullable String leave, @Nullable String weight,
+            @Nullable String type, @Nullable String search) {
+        return part(context, hub, part, tag, member, state, limit, after, id, join, leave, weight, type, search, null);
     }
 
     private Object part(SecurityContext context, OperatedHub hub, String part, Query query) {
         return switch (part) {
             case "members" -> HubOverview.members(hub.hub());
             case "children" -> ChildPage.of(hub, query);
-            case "child" -> child(context, hub, query.key());
+            case "child" -> ChildDetails.find(hub, query.key(), values(context));
             case "ended" -> EndedChild.find(hub, query.key());
             case "moves" -> MovePage.of(hub, this.moves.of(hub.id()), query);
             case "ring" -> HubOverview.ring(hub);
             case "plan" -> PlanPage.of(hub, query);
             case "schedules" -> Map.of("schedules", ScheduleStatus.of(hub.operations()));
-            case "state" ->
-                StateView.of(hub, query.key(), new SanitizedValues(this.sanitizer, this.properties.shows(context)));
+            case "state" -> StateView.of(hub, query.key(), values(context));
+            case "entities" -> EntityView.list(hub, query, values(context));
+            case "entity" -> EntityView.find(hub, query, values(context));
+            case "messages" -> new MessageOperations(hub).list(query, values(context));
             case "summary" -> HubSummary.of(hub, this.moves.of(hub.id()));
             default -> throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
                     "part: " + part + " (expected: one of " + PARTS + ")" + Suggestion.didYouMean(part, PARTS));
         };
     }
 
-    private ChildDetails child(SecurityContext context, OperatedHub hub, ChildKey key) {
-        return ChildPage.find(hub, key)
-            .map((row) -> ChildDetails.of(hub, row,
-                    new SanitizedValues(this.sanitizer, this.properties.shows(context))))
-            .orElseThrow(() -> EndedChild.notFound(hub, key));
+    private SanitizedValues values(SecurityContext context) {
+        return new SanitizedValues(this.sanitizer, this.properties.shows(context));
     }
 
     /**
@@ -174,11 +219,13 @@ public final class ProcessHubEndpoint {
      * @param operation one of {@code start}, {@code stop}, {@code pause}, {@code resume},
      * {@code restart}, {@code move}, {@code cordon}, {@code uncordon}, {@code weight},
      * {@code drain}, {@code
-     * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger} and {@code
+     * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger},
+     * {@code retry-message}, {@code discard-message}, {@code replace-state},
+     * {@code delete-entity} and {@code
      * reset-cluster-size}
      * @param id the ID of the child ({@code start}, {@code stop}, {@code pause},
      * {@code resume}, {@code restart}, {@code
-     * move}), or the name of the schedule ({@code trigger})
+     * move}), of the message or entity, or the name of the schedule ({@code trigger})
      * @param member the boot ID or address of the destination ({@code move}), or of the
      * affected member, which defaults to this member ({@code cordon}, {@code uncordon},
      * {@code weight}, {@code drain})
@@ -186,10 +233,14 @@ public final class ProcessHubEndpoint {
      * @param weight the member's new weight ({@code weight})
      * @param force {@code true} to allow a size greater than the number of visible
      * members ({@code reset-cluster-size})
-     * @param type the child type ({@code start}, {@code pause}, {@code resume})
+     * @param type the child type ({@code replace-state}, {@code delete-entity},
+     * {@code start}, {@code pause}, {@code resume})
      * @param args the child's arguments as JSON ({@code start})
      * @param tags the child's tags, separated by commas ({@code start})
      * @param tag the tag of the affected children ({@code pause}, {@code resume})
+     * @param slot the slot of a pending named message ({@code discard-message})
+     * @param revision the revision of the state to replace ({@code replace-state})
+     * @param json the new state ({@code replace-state})
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */
@@ -197,21 +248,49 @@ public final class ProcessHubEndpoint {
     public WebEndpointResponse<Object> act(SecurityContext context, @Selector String hub, @Selector String operation,
             @Nullable String id, @Nullable String member, @Nullable String members, @Nullable String weight,
             @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags,
-            @Nullable String tag) {
+            @Nullable String tag, @Nullable String slot, @Nullable String revision, @Nullable String json) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.write(operation);
         }
         int status = DONE.contains(operation) ? OK : ACCEPTED;
         WebEndpointResponse<Object> answer = EndpointResponses.of(status, () -> {
             OperatedHub named = find(hub);
-            return named.localHub()
-                .runAsOperator(AuditTrail.name(context),
-                        () -> new HubActions(named, id, member, members, weight, force, type, args, tags, tag)
-                            .act(operation));
+            return named.localHub().runAsOperator(AuditTrail.name(context), () -> switch (operation) {
+                case "retry-message" -> new MessageOperations(named).retry(id);
+                case "discard-message" -> new MessageOperations(named).discard(id, slot);
+                case "replace-state" -> new EntityActions(named, type, id).replace(revision, json, values(context));
+                case "delete-entity" -> new EntityActions(named, type, id).delete();
+                default ->
+                    new HubActions(named, id, member, members, weight, force, type, args, tags, tag).act(operation);
+            });
         });
         this.audit.write(context, operation,
                 new AuditTrail.ActionParameters(hub, id, member, members, weight, tag, type), answer);
         return answer;
+    }
+
+    /**
+     * Perform an operator action that needs no {@code slot}, {@code revision} or
+     * {@code json}.
+     * @param context the security context
+     * @param hub the ID of the hub
+     * @param operation the name of the operation
+     * @param id the request parameter of that name
+     * @param member the request parameter of that name
+     * @param members the request parameter of that name
+     * @param weight the request parameter of that name
+     * @param force the request parameter of that name
+     * @param type the request parameter of that name
+     * @param args the request parameter of that name
+     * @param tags the request parameter of that name
+     * @param tag the request parameter of that name
+     * @return the response
+     */
+    public WebEndpointResponse<Object> act(SecurityContext context, String hub, String operation, @Nullable String id,
+            @Nullable String member, @Nullable String members, @Nullable String weight, @Nullable String force,
+            @Nullable String type, @Nullable String args, @Nullable String tags, @Nullable String tag) {
+        return act(context, hub, operation, id, member, members, weight, force, type, args, tags, tag, null, null,
+                null);
     }
 
     private OperatedHub find(String id) {

@@ -76,7 +76,15 @@ public final class RestartHistory {
 
     private String parkedBecause(ExitReason reason) {
         String last = (reason instanceof ExitReason.Failed failed) ? failed.error() : "the child returned";
-        return "parked after " + this.policy.maxRestarts() + " restarts within " + this.policy.within() + ": " + last;
+        int limit = this.policy.maxRestarts();
+        String window = this.policy.within()
+            .toString()
+            .substring("PT".length())
+            .replace("H", " h ")
+            .replace("M", " min ")
+            .replace("S", " s")
+            .strip();
+        return "parked after " + limit + ((limit == 1) ? " restart" : " restarts") + " within " + window + ": " + last;
     }
 
     /**

@@ -25,13 +25,15 @@ function ask(title, text, label, ...controls) {
   dialog.replaceChildren(h("h2", { id: "dialog-title" }, title), h("p", { id: "dialog-text" }, text), ...controls,
     h("div", { class: "buttons" },
       button(label ? "Cancel" : "Close", () => dialog.close(), { id: "cancel", autofocus: controls.length === 0 }),
-      label && button(label, () => dialog.close("confirmed"), { id: "confirm", class: /Stop|Drain/.test(label) ? "danger solid" : "solid" })));
+      label && button(label, () => dialog.close("confirmed"), { id: "confirm", class: /Stop|Drain|Delete|Discard/.test(label) ? "danger solid" : "solid" })));
   dialog.returnValue = "";
   dialog.showModal();
   return new Promise((resolve) => dialog.addEventListener("close", () => resolve(dialog.returnValue === "confirmed"), { once: true }));
 }
 
 export const cancelDialog = () => dialog.close();
+
+export const isEditing = () => dialog.open && dialog.querySelector("textarea") !== null;
 
 export const clearResult = () => patch(toast);
 
@@ -92,6 +94,37 @@ export function move(context, child, disabled) {
 
 export const trigger = (context, name) => confirmed(context, "Trigger", name,
   "The method runs one additional time. Its schedule does not change.", "trigger", { id: name }, `Triggered ${name}.`);
+
+export const retryMessage = (context, { id, method, receiver }) => confirmed(context, "Retry", `message ${id}`,
+  `${method} is delivered to ${receiver} again. Later messages from the same sender may already have taken effect.`,
+  "retry-message", { id }, "The message is pending again.");
+
+export const discardMessage = (context, { id, slot, state, method, receiver, compensation }) => confirmed(context, "Discard", `message ${id}`,
+  `${method} will never be delivered to ${receiver}. ${compensation && state === "PENDING" ? "Its onFailure message is not sent either. " : ""}This cannot be undone.`,
+  "discard-message", { id, slot: slot ?? undefined }, "Discarded the message.", { class: "danger" });
+
+export const deleteEntity = (context, { type, id }) => confirmed(context, "Delete", id,
+  "The entity's state, alarm and idempotency keys are deleted. The next call finds a new entity. This cannot be undone.",
+  "delete-entity", { type, id }, `Deleted ${id}.`, { class: "danger" });
+
+/** The state stays text, because parsing it would round large numbers. After a rejection, the editor reopens with the user's text. */
+export const replaceState = (context, { type, id, json, revision }) => offer(context, "Edit state", `of ${id}`, async () => {
+  const editor = h("textarea", { id: "new-state", rows: 14, spellcheck: "false", model: json });
+  let problem = "";
+  while (await ask(`Replace the state of ${id}?`, "The new state is validated, and is stored only if the entity has not changed since you opened this editor.",
+    "Replace", problem, h("label", {}, "State as JSON", editor))) {
+    notify("Waiting for the hub…", "info");
+    try {
+      await act(context.hub, "replace-state", { type, id, revision, json: editor.value });
+      notify(`Replaced the state of ${id}.`, "good");
+      break;
+    } catch (error) {
+      clearResult();
+      problem = h("p", { class: "notice bad", role: "alert" }, error.message);
+    }
+  }
+  context.refresh();
+}, { disabled: !revision });
 
 export function cordonOrUncordon(context, { id, name, status }) {
   const label = status === "CORDONED" ? "Uncordon" : "Cordon";

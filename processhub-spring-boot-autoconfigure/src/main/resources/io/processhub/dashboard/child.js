@@ -4,25 +4,15 @@ import { h } from "./dom.js";
 import { moveList } from "./moves.js";
 import { href } from "./route.js";
 import {
-  button, card, childState, clock, count, empty, facts, fullTime, heading, mainReplica, memberLabel, outcomePill, relativeTime, replicaState,
-  statePill, table, tagLinks,
+  SHOW_VALUES, WITHHELD, button, card, childState, clock, code, count, empty, entityHref, errorNotice, facts, fullTime, heading, mainReplica,
+  memberLabel, outcomePill, relativeTime, replicaState, statePill, table, tagLinks,
 } from "./widgets.js";
 
 /** The page of one child. */
 
 const MAX_MOVES = 20;
-const SHOW_VALUES = "management.endpoint.processhub.show-values";
-
-const WITHHELD = {
-  NONE: "No state is stored for this child.",
-  HIDDEN: `The state is hidden. See ${SHOW_VALUES}.`,
-  TOO_LARGE: "The state is too large to show.",
-  NOT_JSON: "The state is not JSON, so it cannot be shown.",
-};
 
 const json = (value) => JSON.stringify(value, (key, part) => (typeof part === "bigint" ? JSON.rawJSON(String(part)) : part), 2);
-
-const code = (text, label) => h("pre", { tabindex: 0, role: "region", "aria-label": label }, text);
 
 /** Shorten an ISO 8601 duration such as PT1M30S. */
 const period = (iso) => iso.replace(/^PT/, "").replace("H", " h ").replace("M", " min ").replace("S", " s").trim();
@@ -55,9 +45,6 @@ const title = (id, ...rest) => [
 
 const movesCard = (summary, moves) => card("moves", "Moves", null, moveList(summary, moves, "This member has no record of a move."));
 
-const errorNotice = (label, error) => error
-  && h("div", { key: "error", id: "error", class: "notice bad" }, h("div", {}, h("strong", {}, label), h("code", {}, error)));
-
 function endedPage({ summary, params }, { ended, moves }) {
   if (!ended) {
     return [title(params.id), card("ended", "Not found", null, empty("The hub has no child with this ID, and no record that one has ended recently."))];
@@ -88,12 +75,14 @@ const replicas = (summary, child) => child.replicas?.length > 0 && table([
 function livePage(context, { child, moves, state }) {
   const { summary } = context;
   const status = childState(summary, child);
-  const idle = ["PAUSED", "PENDING"].includes(status);
+  const idle = ["PAUSED", "PENDING", "PASSIVATED"].includes(status);
   const metadata = Object.entries(child.metadata ?? {}).filter(([name]) => !name.startsWith("processhub."));
   const args = json(child.args ?? null);
   return [
     title(child.id, statePill(status), h("div", { class: "buttons" },
-      pauseOrResume(context, child.id, status === "PAUSED"), restart(context, child.id, idle), move(context, child, idle), stop(context, child.id))),
+      entityHref(child.id) && h("a", { class: "button", href: entityHref(child.id) }, "Show entity"),
+      pauseOrResume(context, child.id, status === "PAUSED"), restart(context, child.id, idle), move(context, child, idle),
+      status !== "PASSIVATED" && stop(context, child.id))),
     errorNotice("Last error", mainReplica(child)?.error),
     h("div", { key: "columns", class: "columns even" },
       h("div", { class: "stack" },
@@ -103,7 +92,7 @@ function livePage(context, { child, moves, state }) {
         card("details", "Details", null, facts([
           ["Type", h("a", { href: href("children", { type: child.type }) }, child.type)],
           child.tags?.length > 0 && ["Tags", tagLinks(child.tags)],
-          ["Epoch", String(child.epoch)],
+          status !== "PASSIVATED" && ["Epoch", String(child.epoch)],
           ["Restart policy", child.restart
             ? `${child.restart.mode.toLowerCase()}, at most ${count(child.restart.maxRestarts, "restart")} in ${period(child.restart.within)}` : "The hub's default"],
           ["Grace period", period(child.shutdown)],

@@ -4,7 +4,7 @@ import { button, clock, memberName, pill } from "./widgets.js";
 
 /** Renders what surrounds every view: the top bar, and the banner that reports when the data is not live. */
 
-const TABS = [["overview", "Overview"], ["children", "Children"], ["schedules", "Schedules"]];
+const TABS = [["overview", "Overview"], ["children", "Children"], ["entities", "Entities"], ["messages", "Messages"], ["schedules", "Schedules"]];
 
 const LOGO = document.querySelector("link[rel=icon]").href;
 

@@ -1,9 +1,11 @@
-import { cancelDialog, clearResult } from "./actions.js";
+import { cancelDialog, clearResult, isEditing } from "./actions.js";
 import { openSession, read } from "./api.js";
 import { child } from "./child.js";
 import { children } from "./children.js";
 import { patch } from "./dom.js";
+import { entities, entity } from "./entities.js";
 import { banner, bar } from "./frame.js";
+import { messages } from "./messages.js";
 import { overview } from "./overview.js";
 import { currentRoute, href } from "./route.js";
 import { schedules } from "./schedules.js";
@@ -16,7 +18,7 @@ const POLL_INTERVAL = 2_000;
 /** Data of this age is not shown as live, even if no request has failed: the tab may have been hidden, or the computer asleep. */
 const MAX_AGE = 7_000;
 
-const VIEWS = new Map(Object.entries({ overview, children, child, schedules }));
+const VIEWS = new Map(Object.entries({ overview, children, child, entities, entity, messages, schedules }));
 const main = document.getElementById("view");
 
 let session;
@@ -57,7 +59,8 @@ async function load() {
   const opened = !session || failure ? await openSession() : session;
   const { view, params } = route();
   const hub = params.hub ?? opened.hubs[0];
-  const [loaded, result] = await Promise.all([read(hub, "summary"), view.load(hub, params, data).then((value) => ({ value }), (error) => {
+  const nextSummary = read(hub, "summary");
+  const [loaded, result] = await Promise.all([nextSummary, view.load(hub, params, data, nextSummary).then((value) => ({ value }), (error) => {
     if (error.kind !== "rejected") {
       throw error;
     }
@@ -71,7 +74,10 @@ async function load() {
 
 function fail(error) {
   failure = error;
-  cancelDialog();
+  // A failed poll must not discard what the user has typed.
+  if (error.kind !== "lost" || !isEditing()) {
+    cancelDialog();
+  }
   if (error.kind === "login" || error.kind === "forbidden") {
     session = summary = data = undefined;
   }

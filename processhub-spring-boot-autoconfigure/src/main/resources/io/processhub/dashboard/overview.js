@@ -3,7 +3,7 @@ import { h } from "./dom.js";
 import { moveList } from "./moves.js";
 import { legend, ring } from "./ring.js";
 import { href } from "./route.js";
-import { STATES, card, childLink, children, color, count, facts, heading, memberLabel, number, pill, statePill, table } from "./widgets.js";
+import { STATES, card, childLink, children, color, count, duration, facts, heading, memberLabel, number, pill, statePill, table } from "./widgets.js";
 
 /** The overview of a hub. It needs no data besides the summary. */
 
@@ -19,11 +19,16 @@ const issue = (tone, key, title, detail, action) =>
 
 const line = (text) => text && h("p", {}, text);
 
-const showAll = (label, params) => h("a", { class: "button", href: href("children", params), "aria-label": `Show all ${label}` }, "Show all");
+const showAll = (label, params, view = "children") => h("a", { class: "button", href: href(view, params), "aria-label": `Show all ${label}` }, "Show all");
+
+/** The hub stops counting messages at this number. */
+const MAX_COUNT = 10_000;
+
+const countMessages = (value, noun) => `${value >= MAX_COUNT ? "At least " : ""}${count(value, noun)}`;
 
 /** Return what needs an operator's attention, most serious first. */
 function issues(context) {
-  const { quorum, members, states, examples, warnings, movesPaused } = context.summary;
+  const { quorum, members, states, examples, warnings, movesPaused, messages } = context.summary;
   return [
     !quorum.held && issue("bad", "quorum", "No quorum", line(`This member runs no children. ${quorum.visible < quorum.required
       ? `It sees ${quorum.visible} of the ${quorum.required} voters that a quorum requires.` : "Too few voters have confirmed its lease in time."}`)),
@@ -35,6 +40,11 @@ function issues(context) {
         [examples[state].every(({ error }) => !error) && line(explanation),
           examples[state].map(({ id, error }) => h("p", { key: id, class: "example" }, childLink(id), error && h("code", { title: error }, error)))],
         showAll(`${adjective} children`, { state }))),
+    messages?.dead > 0 && issue("bad", "dead", countMessages(messages.dead, "dead letter"),
+      line("Dead letters are kept until you retry or discard them."), showAll("dead letters", {}, "messages")),
+    messages?.late && issue("warn", "late", "Messages are late",
+      line(`${countMessages(messages.due, "message")} due. The oldest has waited for ${duration(messages.oldestSeconds * 1000)}.`),
+      showAll("pending messages", { state: "pending" }, "messages")),
     warnings.map(({ title, detail }) => issue("warn", title, title, line(detail))),
     movesPaused && issue("warn", "moves", "Moves are paused", line("Children move only if their member leaves or is lost."), resumeMoves(context)),
   ].flat().filter(Boolean);

@@ -18,9 +18,22 @@ export const STATES = {
 
 const OTHER_STATES = {
   UNREACHABLE: ["Unreachable", "bad", "Not visible to the member that serves this page"],
+  ACTIVE: ["Active", "good", "Has an instance on a member"], PASSIVATED: ["Passivated", "plain", "Stored, and activated by the next call"],
   UP: ["Up", "good"], CORDONED: ["Cordoned", "warn", "Keeps its children, but receives no new ones"], DRAINING: ["Draining", "warn"],
   COMPLETED: ["Completed", "good"], STOPPED: ["Stopped", "plain"], SUCCEEDED: ["Succeeded", "good"], INTERRUPTED: ["Interrupted", "warn"],
 };
+
+export const SHOW_VALUES = "management.endpoint.processhub.show-values";
+
+export const WITHHELD = {
+  NONE: "No state is stored for this child.",
+  HIDDEN: `The state is hidden. See ${SHOW_VALUES}.`,
+  TOO_LARGE: "The state is too large to show.",
+  NOT_JSON: "The state is not JSON, so it cannot be shown.",
+};
+
+/** Explain an error that the endpoint has masked, because it may quote values that this user must not see. */
+export const errorText = (error) => (error === "******" ? "The error is hidden, because it may quote hidden values." : error);
 
 export const number = (value) => value.toLocaleString("en");
 
@@ -81,6 +94,12 @@ export const memberLabel = (summary, id) => h("span", { class: "member", title: 
 
 export const childLink = (id) => h("a", { class: "id", href: href("child", { id }), title: id }, id);
 
+/** Return the link to the entity with a child ID, or nothing if the child is not an entity. */
+export function entityHref(childId) {
+  const [, type, id] = childId.match(/^@entity\/([^/]+)\/(.+)$/s) ?? [];
+  return type && href("entity", { type, id });
+}
+
 export const tagLinks = (tags = []) => tags.map((tag) => h("a", { key: tag, class: "tag", href: href("children", { tag }), title: tag }, tag));
 
 /** Return the active replica, or the first one. */
@@ -94,7 +113,7 @@ export function replicaState(summary, replica) {
 
 export function childState(summary, child) {
   const replica = mainReplica(child);
-  if (child.state === "PAUSED") {
+  if (["PAUSED", "PASSIVATED"].includes(child.state)) {
     return child.state;
   }
   return replica ? replicaState(summary, replica) : "PENDING";
@@ -108,6 +127,11 @@ export const heading = (...content) => h("h1", { tabindex: -1 }, content);
 
 export const card = (id, title, extra, ...content) => h("section", { key: id, id, class: "card", "aria-labelledby": `${id}-title` },
   h("div", { class: "card-head" }, h("h2", { id: `${id}-title` }, title), extra), content);
+
+export const code = (text, label) => h("pre", { tabindex: 0, role: "region", "aria-label": label }, text);
+
+export const errorNotice = (label, error, id = "error") => error
+  && h("div", { key: id, id, class: "notice bad" }, h("div", {}, h("strong", {}, label), h("code", {}, errorText(error))));
 
 export const empty = (...content) => h("p", { key: "empty", class: "empty" }, content);
 

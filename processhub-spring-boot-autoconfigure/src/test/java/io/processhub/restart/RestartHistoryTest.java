@@ -108,14 +108,14 @@ class RestartHistoryTest {
         RestartHistory history = new RestartHistory(policy(3, Backoff.NONE), 1);
         assertThat(delays(history, 3)).containsOnly(Duration.ZERO);
         assertThat(history.onExit(BOOM, START, START))
-            .isEqualTo(new RestartDecision.Park("parked after 3 restarts within PT4S: java.io.IOException: boom"));
+            .isEqualTo(new RestartDecision.Park("parked after 3 restarts within 4 s: java.io.IOException: boom"));
     }
 
     @Test
     void parkReasonReportsThatChildReturned() {
         RestartHistory history = new RestartHistory(policy(0, Backoff.NONE), 1);
         assertThat(history.onExit(new ExitReason.Completed(), START, START))
-            .isEqualTo(new RestartDecision.Park("parked after 0 restarts within PT4S: the child returned"));
+            .isEqualTo(new RestartDecision.Park("parked after 0 restarts within 4 s: the child returned"));
     }
 
     @Test

@@ -56,7 +56,15 @@ class DashboardServingTest {
                         "spring.jackson.property-naming-strategy=SNAKE_CASE",
                         "spring.jackson.default-property-inclusion=non_empty")) {
             assertThat(output).containsPattern("dashboard is available on port \\d+ at " + Shop.PAGE);
-            HttpResponse<String> html = shop.get(Shop.PAGE);
+            HttpResponse<String> html = shop.get(Shop.PAGE, "text/html");
+            assertThat(html.body()).contains("main.js");
+            for (String accept : List.of("text/html", "text/html,*/*;q=0.8", "*/*", "application/json")) {
+                for (String hub : List.of("default", "unknown")) {
+                    HttpResponse<String> json = shop.get(ENDPOINT + hub, accept);
+                    assertThat(json.statusCode()).as(accept).isEqualTo(hub.equals("default") ? 200 : 404);
+                    assertThat(json.headers().firstValue("Content-Type").orElseThrow()).endsWith("json");
+                }
+            }
             assertThat(html.headers().firstValue("Content-Security-Policy").orElseThrow())
                 .startsWith("default-src 'none'; script-src 'self';");
             assertThat(shop.get(ENDPOINT + "@dashboard/missing.js").statusCode()).isEqualTo(404);
@@ -73,13 +81,18 @@ class DashboardServingTest {
             page.activate("cart");
             page.awaitText("#arguments", "******");
             assertThat(buttons(page)).isEqualTo("Reload");
+            page.activate("Entities");
+            page.awaitText("#entities", "no entity types");
+            page.activate("Messages");
+            page.awaitText("#messages", "need a database");
             page.activate("Schedules");
             page.awaitText("#schedules", "1 Jan");
             assertThat(buttons(page)).isEmpty();
             assertThat(page.problems()).isEmpty();
 
             assertThat(shop.get(ENDPOINT + "default/state?id=cart").body()).contains("HIDDEN").doesNotContain("items");
-            for (String action : List.of("pause", "resume", "restart", "stop", "move", "drain", "trigger")) {
+            for (String action : List.of("pause", "resume", "restart", "stop", "move", "drain", "trigger",
+                    "retry-message", "discard-message", "replace-state", "delete-entity")) {
                 assertThat(shop.post(ENDPOINT + "default/" + action, "{\"id\": \"cart\"}")).as(action).isEqualTo(405);
             }
         }

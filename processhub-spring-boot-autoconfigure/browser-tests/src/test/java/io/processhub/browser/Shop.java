@@ -92,6 +92,11 @@ record Shop(ConfigurableApplicationContext context) implements AutoCloseable {
         return CLIENT.send(HttpRequest.newBuilder(URI.create(url(path))).build(), BodyHandlers.ofString());
     }
 
+    HttpResponse<String> get(String path, String accept) throws IOException, InterruptedException {
+        return CLIENT.send(HttpRequest.newBuilder(URI.create(url(path))).header("Accept", accept).build(),
+                BodyHandlers.ofString());
+    }
+
     int post(String path, String json) throws IOException, InterruptedException {
         return CLIENT
             .send(HttpRequest.newBuilder(URI.create(url(path)))

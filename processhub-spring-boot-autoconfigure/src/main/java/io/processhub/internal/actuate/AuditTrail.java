@@ -61,7 +61,8 @@ public final class AuditTrail {
         Map<String, @Nullable Object> data = deed.data();
         data.put("status", answer.getStatus());
         if (answer.getBody() instanceof Problem problem) {
-            data.put("refused", problem.detail());
+            // The reason why a state was rejected can quote that state.
+            data.put("refused", operation.equals("replace-state") ? problem.title() : problem.detail());
         }
         else if (answer.getBody() instanceof EndedChild.EndedProblem problem) {
             data.put("refused", problem.detail());

@@ -4,17 +4,20 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
+import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
-import io.processhub.internal.monitor.BlockedCode;
+import io.processhub.internal.protocol.BlockedCode;
+import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoint's detailed description of one child.
  *
- * @param state see {@link ChildPage#stateOf}
+ * @param state see {@link ChildPage#stateOf}; {@code PASSIVATED} for an entity that is
+ * only stored
  * @param args the arguments, with sensitive values masked
  * @param metadata the metadata, with sensitive values masked
  * @param restart the child's own restart policy, or {@code null} if it uses the hub's
@@ -22,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the highest epoch that has been issued for the child
  * @param owners the members on which the child should run, in order of preference
  * @param why an explanation of the child's placement
- * @param blocked the child's calls and callbacks on this member that have not returned in
- * time
+ * @param blocked the child's calls and callbacks that have not returned in time
  */
 public record ChildDetails(String id, String type, String state, @Nullable Object args, Collection<String> tags,
         Map<String, Object> metadata, @Nullable Restart restart, String shutdown, long epoch,
@@ -35,14 +37,42 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
     public record Restart(RestartPolicy.Mode mode, int maxRestarts, String within) {
     }
 
-    public static ChildDetails of(OperatedHub hub, ChildRecord row, SanitizedValues values) {
+    /**
+     * Describe a child or a passivated entity, or reject the request if there is none.
+     */
+    public static ChildDetails find(OperatedHub hub, ChildKey key, SanitizedValues values) {
+        return ChildPage.find(hub, key).map((row) -> of(hub, row, values)).orElseGet(() -> passivated(hub, key));
+    }
+
+    private static ChildDetails passivated(OperatedHub hub, ChildKey key) {
+        if (!hub.hub().isAlive() || hub.storedEntity(key) == null) {
+            throw EndedChild.notFound(hub, key);
+        }
+        ChildSpec spec = EntityKeys.spec(key);
+        return new ChildDetails(key.value(), spec.type(), "PASSIVATED", null, List.of(), Map.of(),
+                restart(spec.restart()), spec.shutdown().toString(), 0, List.of(), List.of(),
+                "The entity is passivated. The next call, message or alarm activates it.", List.of());
+    }
+
+    private static ChildDetails of(OperatedHub hub, ChildRecord row, SanitizedValues values) {
         PlacementReport whereabouts = new PlacementReport(hub);
         List<MemberId> owners = whereabouts.owners(row);
         ChildSpec spec = row.spec();
         return new ChildDetails(row.key().value(), spec.type(), ChildPage.stateOf(row), values.args(spec.args()),
                 spec.tags(), values.metadata(spec.metadata()), restart(spec.restart()), spec.shutdown().toString(),
                 row.epoch(), ChildPage.Replica.of(row), owners.stream().map(MemberId::value).toList(),
-                whereabouts.why(row, owners), hub.localHub().monitor().blocked(row.key()::equals, MAX_STACKS));
+                whereabouts.why(row, owners), blocked(hub, row.key()));
+    }
+
+    private static List<BlockedCode> blocked(OperatedHub hub, ChildKey key) {
+        List<BlockedCode> local = hub.localHub().monitor().blocked(key::equals, MAX_STACKS);
+        return !local.isEmpty() ? local
+                : hub.localHub()
+                    .stalls()
+                    .stream()
+                    .flatMap((report) -> report.blocked().stream())
+                    .filter((code) -> code.child().equals(key.value()))
+                    .toList();
     }
 
     private static @Nullable Restart restart(@Nullable RestartPolicy policy) {

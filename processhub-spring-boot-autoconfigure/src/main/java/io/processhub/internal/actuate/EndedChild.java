@@ -36,17 +36,22 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
         }
         return ending.map(EndedChild::of)
             .orElseThrow(() -> new RejectedRequestException(RejectedRequestException.NOT_FOUND,
-                    hub.hub().registry().find(key).isPresent() ? "child '" + key + "' has not ended"
+                    (hub.hub().registry().find(key).isPresent() || hub.storedEntity(key) != null)
+                            ? "child '" + key + "' has not ended"
                             : "no child '" + key + "' is known to have ended; endings are retained for ten minutes"));
     }
 
     /**
-     * Return the rejection of a request for a child that does not exist. It describes how
-     * the child ended, if that is known.
+     * Return the rejection of a request for a child that is not in the registry. It
+     * describes how the child ended, if that is known.
      * @throws HubNotRunningException if this member cannot know whether the child exists
      */
     public static RejectedRequestException notFound(OperatedHub hub, ChildKey key) {
         ChildEnding ending = lookUp(hub, key);
+        if (hub.storedEntity(key) != null) {
+            return new RejectedRequestException(RejectedRequestException.CONFLICT,
+                    "entity '" + key + "' is passivated, so it has no instance to act on. The next call activates it.");
+        }
         return (ending == null)
                 ? new RejectedRequestException(RejectedRequestException.NOT_FOUND,
                         new ChildError.NotFound(key).message())

@@ -2,8 +2,7 @@ package io.processhub.internal.actuate;
 
 import java.util.function.Supplier;
 
-import io.processhub.HubNotRunningException;
-import io.processhub.NoQuorumException;
+import io.processhub.ProcessHubException;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeType;
@@ -32,7 +31,7 @@ public final class EndpointResponses {
                     : new WebEndpointResponse<>(new EndedChild.EndedProblem(title(ex.status()), ex.status(),
                             String.valueOf(ex.getMessage()), ended), ex.status(), PROBLEM);
         }
-        catch (NoQuorumException | HubNotRunningException ex) {
+        catch (ProcessHubException ex) {
             return problem(RejectedRequestException.UNAVAILABLE, ex);
         }
         catch (IllegalArgumentException ex) {
@@ -48,6 +47,7 @@ public final class EndpointResponses {
     private static String title(int status) {
         return switch (status) {
             case BAD_REQUEST -> "Bad Request";
+            case RejectedRequestException.FORBIDDEN -> "Forbidden";
             case RejectedRequestException.NOT_FOUND -> "Not Found";
             case RejectedRequestException.CONFLICT -> "Conflict";
             case RejectedRequestException.TIMED_OUT -> "Gateway Timeout";

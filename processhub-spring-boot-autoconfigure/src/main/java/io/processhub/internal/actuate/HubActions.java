@@ -46,7 +46,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         @Nullable String tags, @Nullable String tag) {
 
     private static final List<String> KNOWN = List.of("start", "stop", "pause", "resume", "restart", "move", "cordon",
-            "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size", "trigger");
+            "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size", "trigger",
+            "retry-message", "discard-message", "replace-state", "delete-entity");
 
     public Object act(String operation) {
         return switch (operation) {

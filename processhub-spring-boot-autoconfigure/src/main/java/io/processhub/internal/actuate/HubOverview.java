@@ -10,7 +10,7 @@ import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Quorum;
-import io.processhub.internal.monitor.BlockedCode;
+import io.processhub.internal.protocol.BlockedCode;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,6 +13,7 @@ import io.processhub.MemberId;
 import io.processhub.Quorum;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.TlsStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -28,12 +29,16 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
  * still hold children
  * @param types the first types of the children, in alphabetical order
  * @param dots one entry for each replica, or none if there are too many to draw
- * @param warnings the problems that this member reports about itself
+ * @param warnings the problems that this member reports about itself, and the blocked and
+ * stalled children of all members
+ * @param entityTypes the entity types of this member
+ * @param messages the backlog, or {@code null} if the hub has no database for messages
  */
 public record HubSummary(String id, boolean alive, String localMember, Quorum quorum, Map<String, String> strategies,
         String expectedFailover, boolean movesPaused, int children, Map<String, Integer> states,
         Map<String, List<ChildCensus.Example>> examples, List<MemberRow> members, Collection<String> types,
-        List<ChildCensus.Dot> dots, List<MoveBatch> moves, List<Warning> warnings) implements OperationResponseBody {
+        List<ChildCensus.Dot> dots, List<MoveBatch> moves, List<Warning> warnings, List<String> entityTypes,
+        @Nullable MessageBacklog messages) implements OperationResponseBody {
 
     private static final int MAX_BLOCKED = 3;
 
@@ -70,7 +75,9 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         return new HubSummary(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.quorum(),
                 operated.config().strategies(), operated.config().expectedFailover(), hub.areMovesPaused(),
                 census.total(), census.states(), census.examples(), rows, census.types(), census.dots(),
-                MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings(hub, operated.tls()));
+                MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings(hub, operated.tls()),
+                operated.entityTypes(),
+                (hub.messages().database() != null) ? MessageBacklog.of(hub.vitals().messages()) : null);
     }
 
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {
@@ -87,13 +94,18 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         hub.sourceProblems()
             .forEach((source, problem) -> warnings
                 .add(new Warning("Child source " + source + " has a problem", problem)));
-        vitals.stalled()
-            .forEach((step, count) -> warnings.add(new Warning("Children have not started for 30 s",
-                    count + " are waiting at the step '" + step + "'. This member's log has the details.")));
-        hub.monitor()
-            .blocked((_) -> true, MAX_BLOCKED)
-            .forEach((code) -> warnings.add(new Warning("Child " + code.child() + " is blocked",
-                    code.operation() + " has not returned for " + code.seconds() + " s.")));
+        for (Message.Stalls report : hub.stalls()) {
+            String member = report.member().address();
+            report.stalled()
+                .forEach((step, count) -> warnings
+                    .add(new Warning("Children have not started for 30 s", count + ((count == 1) ? " is" : " are")
+                            + " waiting at the step '" + step + "'. The log of " + member + " has the details.")));
+            report.blocked()
+                .stream()
+                .limit(MAX_BLOCKED)
+                .forEach((code) -> warnings.add(new Warning("Child " + code.child() + " is blocked",
+                        code.operation() + " has not returned for " + code.seconds() + " s on " + member + ".")));
+        }
         List<String> peers = hub.unreachedPeers();
         if (!peers.isEmpty()) {
             warnings.add(new Warning("Some discovered instances have not joined", String.join(", ", peers)));

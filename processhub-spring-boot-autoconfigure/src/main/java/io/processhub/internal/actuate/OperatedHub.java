@@ -1,10 +1,15 @@
 package io.processhub.internal.actuate;
 
+import java.util.List;
+
+import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.runtime.TlsStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,25 @@ public record OperatedHub(HubConfigSummary config, Hub hub, ProcessHubOperations
 
     public static OperatedHub of(HubParts parts, @Nullable TlsStatus tls) {
         return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), parts.hub(), tls);
+    }
+
+    /**
+     * Return what is stored for a child, or {@code null} if it is not a stored entity.
+     */
+    EntityCatalog.@Nullable Listed storedEntity(ChildKey key) {
+        EntityCatalog.Listed stored = EntityKeys.isEntity(key) ? this.localHub.states().find(key) : null;
+        return (stored != null && (stored.state() != null || stored.alarm() != null)) ? stored : null;
+    }
+
+    /** Return the entity types of this member, in alphabetical order. */
+    List<String> entityTypes() {
+        return this.hub.localMember()
+            .application()
+            .types()
+            .stream()
+            .filter(this.localHub::isEntityType)
+            .sorted()
+            .toList();
     }
 
     public String id() {

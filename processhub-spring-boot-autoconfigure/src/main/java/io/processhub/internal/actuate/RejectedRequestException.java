@@ -11,6 +11,8 @@ public final class RejectedRequestException extends ProcessHubException {
     @Serial
     private static final long serialVersionUID = 1L;
 
+    static final int FORBIDDEN = 403;
+
     public static final int NOT_FOUND = 404;
 
     static final int CONFLICT = 409;

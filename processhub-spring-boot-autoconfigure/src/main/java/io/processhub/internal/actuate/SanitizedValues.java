@@ -34,12 +34,8 @@ public record SanitizedValues(Sanitizer sanitizer, boolean show) {
                 : shown("args", args);
     }
 
-    /** Return the sanitized form of a state that has been parsed from JSON. */
-    @Nullable Object state(@Nullable Object state) {
-        return shown("state", state);
-    }
-
-    private @Nullable Object shown(String name, @Nullable Object value) {
+    /** Return the sanitized form of a value that has been parsed from JSON. */
+    @Nullable Object shown(String name, @Nullable Object value) {
         return switch (value) {
             case null -> null;
             case Map<?, ?> map -> {

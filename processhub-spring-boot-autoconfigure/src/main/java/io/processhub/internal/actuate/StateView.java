@@ -6,12 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.StateEnvelope;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
@@ -26,13 +24,7 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 public record StateView(String id, Status status, int bytes, @Nullable String json,
         @Nullable Instant alarm) implements OperationResponseBody {
 
-    private static final int MAX_BYTES = 256 * 1024;
-
     private static final long TIMEOUT_SECONDS = 3;
-
-    private static final JsonMapper JSON = JsonMapper.builder()
-        .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-        .build();
 
     /** Whether the state is shown, or why it is not. */
     public enum Status {
@@ -43,6 +35,10 @@ public record StateView(String id, Status status, int bytes, @Nullable String js
 
     public static StateView of(OperatedHub hub, ChildKey key, SanitizedValues values) {
         String id = key.value();
+        EntityCatalog.Listed entity = hub.storedEntity(key);
+        if (entity != null) {
+            return of(id, StateEnvelope.of(entity.state(), entity.alarm()), values);
+        }
         ChildRecord row = ChildPage.find(hub, key).orElseThrow(() -> EndedChild.notFound(hub, key));
         try {
             return of(id,
@@ -59,22 +55,8 @@ public record StateView(String id, Status status, int bytes, @Nullable String js
 
     static StateView of(String id, StateEnvelope stored, SanitizedValues values) {
         byte[] state = stored.state();
-        if (state == null) {
-            return new StateView(id, Status.NONE, 0, null, stored.alarm());
-        }
-        if (!values.show() || state.length > MAX_BYTES) {
-            return new StateView(id, values.show() ? Status.TOO_LARGE : Status.HIDDEN, state.length, null,
-                    stored.alarm());
-        }
-        try {
-            String json = JSON.writerWithDefaultPrettyPrinter()
-                .writeValueAsString(values.state(JSON.readValue(state, Object.class)));
-            return new StateView(id, Status.SHOWN, state.length, json, stored.alarm());
-        }
-        catch (JacksonException _) {
-            // Sanitizing functions cannot be applied to a custom serializer's bytes.
-            return new StateView(id, Status.NOT_JSON, state.length, null, stored.alarm());
-        }
+        SanitizedJson shown = SanitizedJson.of("state", state, values);
+        return new StateView(id, shown.status(), (state != null) ? state.length : 0, shown.text(), stored.alarm());
     }
 
 }

@@ -35,7 +35,13 @@ public final class UnknownParameterAdvisor implements OperationInvokerAdvisor {
             Map.entry("cordon", Set.of("member")), Map.entry("uncordon", Set.of("member")),
             Map.entry("drain", Set.of("member")), Map.entry("weight", Set.of("member", "weight")),
             Map.entry("pause-moves", Set.of()), Map.entry("resume-moves", Set.of()), Map.entry("rebalance", Set.of()),
-            Map.entry("reset-cluster-size", Set.of("members", "force")));
+            Map.entry("reset-cluster-size", Set.of("members", "force")),
+            Map.entry("messages", Set.of("state", "limit", "after")), Map.entry("retry-message", Set.of("id")),
+            Map.entry("discard-message", Set.of("id", "slot")),
+            Map.entry("entities", Set.of("type", "prefix", "limit", "after")),
+            Map.entry("entity", Set.of("type", "id")),
+            Map.entry("replace-state", Set.of("type", "id", "revision", "json")),
+            Map.entry("delete-entity", Set.of("type", "id")));
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
 

@@ -323,7 +323,8 @@ public final class HubCoordinator {
                     this.parts.pauses.leaseRenewed();
                 }
             }
-            case Message.Operate _, Message.PollSource _, Message.SourcePolled _, Message.Watching _, CallMessage _ -> {
+            case Message.Operate _, Message.PollSource _, Message.SourcePolled _, Message.Watching _, Message.Stalls _,
+                    CallMessage _ -> {
                 // These messages bypass the coordinator.
             }
         }

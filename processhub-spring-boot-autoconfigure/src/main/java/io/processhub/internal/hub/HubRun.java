@@ -154,6 +154,8 @@ final class HubRun {
 
     private final MessagePoller messagePoller;
 
+    private final StallReports stalls = new StallReports(this::localStalls, this::broadcast);
+
     /** The lowest protocol version of the nodes. */
     private volatile int protocol = Message.PROTOCOL;
 
@@ -370,6 +372,7 @@ final class HubRun {
             Polling.await(this.coordinator.registry().synchronizer()::hasScanned, HANDSHAKE_TIMEOUT);
         }
         this.timer.add("renew the watches", this.notifications);
+        this.timer.add("report blocked and stalled children", this.stalls);
         this.timer.add("start or remove schedules", this.schedules);
         LoadSampling sampling = this.ownership.distribution().loadSampling();
         if (sampling != null) {
@@ -593,6 +596,25 @@ final class HubRun {
         return this.ownership;
     }
 
+    StallReports stalls() {
+        return this.stalls;
+    }
+
+    private Message.Stalls localStalls() {
+        Map<String, Long> stalled = new LinkedHashMap<>();
+        this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count.longValue()));
+        return new Message.Stalls(this.self.id(), stalled,
+                this.threads.monitor().blocked((_) -> true, StallReports.MAX_BLOCKED));
+    }
+
+    private void broadcast(Message.Stalls report) {
+        for (Member member : this.coordinator.members()) {
+            if (this.protocol >= Message.TRANSACTION_PROTOCOL && !member.id().equals(this.self.id())) {
+                this.cluster.send(member.node(), report);
+            }
+        }
+    }
+
     Vitals vitals() {
         Map<String, Integer> stalled = new LinkedHashMap<>();
         this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count));
@@ -633,6 +655,7 @@ final class HubRun {
                     post(new CoordinatorInput.Received(hello));
                 }
                 case Message.Watching watching -> notifications().receive(watching);
+                case Message.Stalls report -> stalls().receive(report);
                 case CallMessage call -> calls().receive(call);
                 case Message.Operate command -> operatorCommands().receive(command);
                 case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);

@@ -35,6 +35,7 @@ import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.query.StateReader;
@@ -294,6 +295,11 @@ public final class LocalHub implements Hub {
         return OperatorCommandRouter.runAsOperator(name, action);
     }
 
+    /** Log an operator's request. */
+    public void logRequest(String action) {
+        OperatorCommandRouter.logRequest(this.hubId, action);
+    }
+
     /** Cordon or uncordon any member. */
     public void cordon(MemberId member, boolean on) {
         this.run.operatorCommands().execute(member, on ? Operation.CORDON : Operation.UNCORDON, 1);
@@ -431,6 +437,11 @@ public final class LocalHub implements Hub {
 
     public MessageDelivery messages() {
         return this.run.delivery();
+    }
+
+    /** Return the blocked calls and stalled starts that the members have reported. */
+    public List<Message.Stalls> stalls() {
+        return this.run.stalls().all();
     }
 
     public Vitals vitals() {

@@ -29,6 +29,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
+import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.runtime.WriteMonitor;
 import io.processhub.internal.state.CheckpointCounts;
@@ -123,6 +124,7 @@ public final class HubMeters implements MeterBinder {
         bindCluster(registry, tags);
         bindInternals(registry, tags);
         bindStates(registry, tags);
+        bindMessages(registry, tags);
         this.restarts.forEach((type, count) -> bindType(registry, tags.and("type", type), type, count));
     }
 
@@ -220,6 +222,27 @@ public final class HubMeters implements MeterBinder {
             .register(registry);
         gauge("processhub.alarms.failing", (hub) -> hub.vitals().alarms().failing(),
                 "Due alarms whose last attempt failed")
+            .tags(tags)
+            .register(registry);
+    }
+
+    private void bindMessages(MeterRegistry registry, Tags tags) {
+        for (MessageDelivery.Event event : MessageDelivery.Event.values()) {
+            counter("processhub.messages.attempts", this.hub, (hub) -> hub.messages().count(event).doubleValue(),
+                    "Attempts of this member to deliver stored messages")
+                .tags(tags.and("outcome", name(event)))
+                .register(registry);
+        }
+        gauge("processhub.messages.due", (hub) -> hub.vitals().messages().due(),
+                "Due messages of the whole hub that await delivery")
+            .tags(tags)
+            .register(registry);
+        gauge("processhub.messages.dead", (hub) -> hub.vitals().messages().dead(),
+                "Dead letters of the whole hub that await an operator")
+            .tags(tags)
+            .register(registry);
+        time("processhub.messages.overdue", (hub) -> hub.isAlive() ? hub.vitals().messages().age() : null,
+                "Time for which the oldest due message of the whole hub has waited")
             .tags(tags)
             .register(registry);
     }

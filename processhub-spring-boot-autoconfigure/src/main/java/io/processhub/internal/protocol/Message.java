@@ -23,7 +23,7 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
         Message.MoveChild, Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren,
         Message.ChildrenPrepared, Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest,
         Message.SyncRequest, Message.SyncEnd, Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled,
-        Message.Watching, VotingMessage, CallMessage {
+        Message.Watching, Message.Stalls, VotingMessage, CallMessage {
 
     /**
      * The protocol version of this release. Increase it for any behavior or message that
@@ -310,6 +310,15 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      */
     record Watching(String node, List<ChildKey> watched, List<ChildKey> ended,
             List<ChildKey> changed) implements Message {
+    }
+
+    /**
+     * Reports the children of a member that make no progress, for display only.
+     *
+     * @param stalled the number of stalled starts at each step
+     * @param blocked the calls and callbacks that have been blocked the longest
+     */
+    record Stalls(MemberId member, Map<String, Long> stalled, List<BlockedCode> blocked) implements Message {
     }
 
 }

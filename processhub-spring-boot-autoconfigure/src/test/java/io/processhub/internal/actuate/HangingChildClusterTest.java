@@ -24,7 +24,7 @@ import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
-import io.processhub.internal.monitor.BlockedCode;
+import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterEach;

@@ -93,7 +93,8 @@ class HubEndpointClusterTest {
         assertThat(child.path("epoch").asLong()).isPositive();
         JsonNode parked = CLUSTER.readOnly().get(HUB + "/child?id=parked").body();
         assertThat(parked.at("/replicas/0/restarts").asInt()).isPositive();
-        assertThat(parked.at("/replicas/0/error").asString()).contains("as it should");
+        assertThat(parked.at("/replicas/0/error").asString()).contains("after 1 restart within 10 min: ",
+                "as it should");
         assertThat(parked.path("why").asString()).contains("it is parked because it failed too often")
             .contains("as it should");
     }

@@ -181,7 +181,7 @@ class HubCoordinatorTest {
             one.tickAfter(Duration.ofMillis(200));
             one.completeMapCalls();
         }
-        String error = "parked after 2 restarts within PT4S: boom";
+        String error = "parked after 2 restarts within 4 s: boom";
         assertThat(one.claimInMap(CHILD)).isEqualTo(new Claim(A.id(), 10, Role.ACTIVE, Claim.State.FAILED, 3, error));
         assertThat(events(one, ProcessHubEvent.ChildParked.class))
             .containsExactly(new ProcessHubEvent.ChildParked(CHILD.key(), 10, error));

@@ -21,12 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class TypeNumbers {
 
-    private static final Map<Integer, List<Class<?>>> ROWS = Map.of(1, List.of(Message.Hello.class,
-            Message.Goodbye.class, Message.StartChildren.class, Message.StartResponse.class, Message.Records.class,
-            Message.Digest.class, Message.GossipRecords.class, Message.Load.class, Message.PrepareChildren.class,
-            Message.ChildrenPrepared.class, Message.Arrived.class, Message.MoveChild.class, Message.Rebalance.class,
-            Message.SyncRequest.class, Message.SyncEnd.class, Message.Operate.class, Message.Refresh.class,
-            Message.Takeovers.class, Message.PollSource.class, Message.SourcePolled.class, Message.Watching.class), 50,
+    private static final Map<Integer, List<Class<?>>> ROWS = Map.of(1,
+            List.of(Message.Hello.class, Message.Goodbye.class, Message.StartChildren.class,
+                    Message.StartResponse.class, Message.Records.class, Message.Digest.class,
+                    Message.GossipRecords.class, Message.Load.class, Message.PrepareChildren.class,
+                    Message.ChildrenPrepared.class, Message.Arrived.class, Message.MoveChild.class,
+                    Message.Rebalance.class, Message.SyncRequest.class, Message.SyncEnd.class, Message.Operate.class,
+                    Message.Refresh.class, Message.Takeovers.class, Message.PollSource.class,
+                    Message.SourcePolled.class, Message.Watching.class, Message.Stalls.class),
+            50,
             List.of(VotingMessage.LeaseRequest.class, VotingMessage.LeaseResponse.class,
                     VotingMessage.GrantRequest.class, VotingMessage.GrantResponse.class,
                     VotingMessage.GrantWithdrawal.class, VotingMessage.TableRequest.class,

@@ -1,4 +1,4 @@
-package io.processhub.internal.monitor;
+package io.processhub.internal.protocol;
 
 /**
  * A call or callback of a child that has not returned in time.

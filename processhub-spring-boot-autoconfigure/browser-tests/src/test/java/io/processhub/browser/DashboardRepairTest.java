@@ -1,0 +1,173 @@
+package io.processhub.browser;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.processhub.ChildCallException;
+import io.processhub.HubProcess;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.State;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+/** Repairs an unreadable entity and its dead letters in the dashboard, by keyboard. */
+@Tag("extended")
+class DashboardRepairTest {
+
+    private static final String HTML = "</textarea><img src=x onerror='window.injected=1'> a/b#c%20&d";
+
+    /** The first integer that a JavaScript number cannot hold. */
+    private static final long LARGE = 9_007_199_254_740_993L;
+
+    @Test
+    void unreadableEntityIsFoundRepairedAndCalled() throws Exception {
+        try (Chromium browser = Chromium.start();
+                Shop shop = Shop.start(List.of(Database.class, WalletEntity.class), Shop.WRITABLE,
+                        "processhub.durability.store=jdbc", "processhub.messages.max-attempts=1",
+                        "management.endpoint.processhub.show-values=always")) {
+            ProcessHubTemplate hub = shop.hub();
+            Stream.of(HTML, "ada", "grace").forEach((id) -> hub.entity(Wallet.class, id).deposit(1, id));
+            String key = "@entity/wallet/" + HTML;
+            hub.stop(key).join();
+            new JdbcTemplate(shop.context().getBean(DataSource.class)).update(
+                    "update PROCESSHUB_ENTITY set content = ? where child_key = ?",
+                    ("{\"cents\":" + LARGE + ",\"remark\":\"" + HTML + "\"}").getBytes(StandardCharsets.UTF_8), key);
+            Wallet wallet = hub.entity(Wallet.class, HTML);
+            assertThatThrownBy(wallet::balance).isInstanceOf(ChildCallException.class);
+            String retried = hub.send(Wallet.class, HTML, (receiver) -> receiver.deposit(LARGE, HTML));
+            String discarded = hub.send(Wallet.class, HTML, (receiver) -> receiver.deposit(5, "twice"));
+
+            BrowserPage page = browser.page();
+            page.open(shop.url(Shop.PAGE));
+            page.awaitText("#attention", "2 dead letters");
+            inspect(page, "dead-letters");
+            findAndRepair(page);
+            assertThat(wallet.balance()).isEqualTo(new Balance(LARGE, HTML));
+
+            page.activate("Overview");
+            page.activate("Show all dead letters");
+            page.awaitCount("#messages tbody tr", 2);
+            assertThat(page.text("#messages td pre")).contains(HTML, String.valueOf(LARGE));
+            inspect(page, "messages");
+            confirm(page, "Discard message " + discarded);
+            page.awaitCount("#messages tbody tr", 1);
+            confirm(page, "Retry message " + retried);
+            await().untilAsserted(() -> assertThat(wallet.balance().cents()).isEqualTo(2 * LARGE));
+
+            hub.stop("@entity/wallet/ada").join();
+            page.open(shop.url(Shop.PAGE + "#/child?id=@entity/wallet/ada"));
+            page.awaitText(".title .pill", "Passivated");
+            page.activate("Show entity");
+            page.activate("Edit state of ada");
+            hub.entity(Wallet.class, "ada").deposit(1, "meanwhile");
+            page.awaitText("#stored-state", "meanwhile");
+            page.activate("confirm");
+            page.awaitText("dialog[open] [role=alert]", "The state has changed");
+            page.activate("cancel");
+            confirm(page, "Delete ada");
+            page.awaitText("#missing", "neither stored nor active");
+            assertThat(page.problems())
+                .allMatch((problem) -> problem.matches(".*(40[09].*/replace-state|404.*/entity\\?).*"));
+        }
+    }
+
+    private static void findAndRepair(BrowserPage page) throws IOException {
+        page.activate("Entities");
+        page.awaitCount("#entities tbody tr", 3);
+        inspect(page, "entities");
+        page.tabTo("prefix");
+        page.type("</");
+        page.awaitCount("#entities tbody tr", 1);
+        assertThat(page.text("#entities .pill")).isEqualTo("Unreadable");
+        page.activate(HTML);
+        page.awaitText("#unreadable", "[remark]");
+        assertThat(page.text("h1")).isEqualTo(HTML);
+        inspect(page, "unreadable");
+        page.activate("Edit state of " + HTML);
+        rename(page, "remark", "nose");
+        page.awaitText("dialog[open] [role=alert]", "[nose]");
+        inspect(page, "editor");
+        rename(page, "nose", "note");
+        page.awaitText("#toast", "Replaced the state of " + HTML);
+        page.awaitCount("#unreadable", 0);
+        inspect(page, "repaired");
+    }
+
+    private static void rename(BrowserPage page, String from, String to) {
+        page.tabTo("new-state");
+        page.evaluate(
+                "((e, word) => e.setSelectionRange(e.value.indexOf(word), e.value.indexOf(word) + word.length))(document.activeElement, '"
+                        + from + "')");
+        page.type(to);
+        page.activate("confirm");
+    }
+
+    private static void confirm(BrowserPage page, String action) {
+        page.activate(action);
+        page.awaitCount("dialog[open]", 1);
+        page.activate("confirm");
+    }
+
+    private static void inspect(BrowserPage page, String name) throws IOException {
+        assertThat(page.count("main img, dialog img, #toast img")).as(name).isZero();
+        page.screenshots(name);
+        page.resize(400, 700);
+        assertThat(page.fitsItsWidth()).as("%s fits into 400 px", name).isTrue();
+        page.screenshots(name + "-400");
+        page.resize(1320, 700);
+    }
+
+    public record Balance(long cents, String note) {
+    }
+
+    public interface Wallet {
+
+        void deposit(long cents, String note);
+
+        Balance balance();
+
+    }
+
+    @HubProcess(value = "wallet", idleTimeout = "1h")
+    static class WalletEntity implements Wallet {
+
+        private final State<Balance> state;
+
+        WalletEntity(State<Balance> state) {
+            this.state = state;
+        }
+
+        @Override
+        public void deposit(long cents, String note) {
+            this.state.set(new Balance(balance().cents() + cents, note));
+        }
+
+        @Override
+        public Balance balance() {
+            return this.state.orElse(new Balance(0, ""));
+        }
+
+    }
+
+    static class Database {
+
+        @Bean
+        DataSource dataSource() {
+            return new DriverManagerDataSource("jdbc:h2:mem:repair;DB_CLOSE_DELAY=-1");
+        }
+
+    }
+
+}

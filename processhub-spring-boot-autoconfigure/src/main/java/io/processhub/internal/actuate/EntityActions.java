@@ -1,0 +1,55 @@
+package io.processhub.internal.actuate;
+
+import java.util.Map;
+import java.util.Objects;
+
+import io.processhub.CallOptions;
+import io.processhub.ChildKey;
+import io.processhub.internal.entity.EntityMaintenance;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.EntityCatalog;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.actuate.endpoint.SanitizableData;
+
+/** Replaces the state of an entity, or deletes the entity, for an operator. */
+public record EntityActions(OperatedHub hub, @Nullable String type, @Nullable String id) {
+
+    /** Replace the state that has the given revision. */
+    public Object replace(@Nullable String revision, @Nullable String json, SanitizedValues values) {
+        EntityCatalog.Listed stored = EntityView.require(this.hub, this.type, this.id);
+        SanitizedJson shown = SanitizedJson.of("state", stored.state(), values);
+        if (shown.restricted()) {
+            throw new RejectedRequestException(RejectedRequestException.FORBIDDEN,
+                    "A state that is hidden or partly masked cannot be replaced. Check management.endpoint.processhub.show-values"
+                            + " and the application's SanitizingFunction beans.");
+        }
+        if (revision == null || json == null) {
+            throw Query.invalid((json == null) ? "json" : "revision", "not set",
+                    "the new state in 'json', and the entity's current 'revision'", "");
+        }
+        String mask = "\"" + SanitizableData.SANITIZED_VALUE + "\"";
+        if (json.contains(mask) && !Objects.toString(shown.text(), "").contains(mask)) {
+            throw Query.invalid("json", "contains the mask " + mask, "the actual values", "");
+        }
+        this.hub.localHub().logRequest("replace the state of " + stored.key());
+        EntityMaintenance.Result result = HubActions
+            .await(this.hub.localHub().replaceState(stored.key(), new EntityMaintenance.Replacement(revision, json)));
+        return switch (result.outcome()) {
+            case DONE -> Map.of("replaced", stored.key().value());
+            case INVALID -> throw new IllegalArgumentException("The new state is invalid: " + result.problem());
+            case CHANGED -> throw new RejectedRequestException(RejectedRequestException.CONFLICT,
+                    "The state has changed since it was read, so it was not replaced. Read it again and repeat the change.");
+        };
+    }
+
+    public Object delete() {
+        ChildKey key = EntityView.require(this.hub, this.type, this.id).key();
+        this.hub.localHub().logRequest("delete " + key);
+        HubActions.await(this.hub.operations()
+            .deleteEntity(Object.class, EntityKeys.id(key),
+                    CallOptions.defaults().withEntityType(EntityKeys.type(key))));
+        return Map.of("deleted", key.value());
+    }
+
+}

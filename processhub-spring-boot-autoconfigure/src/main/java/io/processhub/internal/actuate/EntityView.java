@@ -1,0 +1,113 @@
+package io.processhub.internal.actuate;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildStateException;
+import io.processhub.Claim;
+import io.processhub.internal.entity.EntityMaintenance;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.query.StateReader;
+import io.processhub.internal.runtime.EntityCatalog;
+import io.processhub.internal.runtime.Suggestion;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+
+/**
+ * The endpoint's description of an entity. Creating it does not activate the entity.
+ *
+ * @param version the version of the stored state, or {@code null} if there is no JSON
+ * state
+ * @param unreadable why this member cannot read the state, or {@code null} if it can
+ * @param status whether the state can be shown
+ * @param json the sanitized state as JSON text; lists leave it out
+ * @param revision identifies the state for a replacement. It is a hash, so only users who
+ * may see the whole state get it.
+ */
+public record EntityView(String type, String id, boolean active, @Nullable Integer version, @Nullable Instant alarm,
+        @Nullable Instant writtenAt, @Nullable String lastError, @Nullable String unreadable, int bytes,
+        StateView.Status status, @Nullable String json, @Nullable String revision) implements OperationResponseBody {
+
+    /**
+     * Some entities, and the value of {@code after} for the next page if there is one.
+     */
+    public record Page(List<EntityView> entities, @Nullable String next) implements OperationResponseBody {
+    }
+
+    public static Page list(OperatedHub hub, Query query, SanitizedValues values) {
+        StateReader.Page page = hub.localHub()
+            .states()
+            .list(requireType(hub, query.type()), Objects.toString(query.prefix(), ""), query.after(),
+                    query.pageSize());
+        return new Page(page.entities().stream().map((entity) -> of(hub, entity, values, false)).toList(), page.next());
+    }
+
+    public static EntityView find(OperatedHub hub, Query query, SanitizedValues values) {
+        return of(hub, require(hub, query.type(), query.id()), values, true);
+    }
+
+    /** Return an entity that is stored or active, or reject the request. */
+    static EntityCatalog.Listed require(OperatedHub hub, @Nullable String type, @Nullable String id) {
+        if (id == null) {
+            throw Query.invalid("id", "not set", "the ID of an entity", "");
+        }
+        ChildKey key = EntityKeys.of(requireType(hub, type), id);
+        EntityCatalog.Listed stored = hub.storedEntity(key);
+        if (stored == null && hub.hub().registry().find(key).isEmpty()) {
+            throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
+                    "entity '" + id + "' of type '" + type + "' is neither stored nor active");
+        }
+        return (stored != null) ? stored : EntityCatalog.Listed.of(key, null);
+    }
+
+    private static String requireType(OperatedHub hub, @Nullable String type) {
+        List<String> known = hub.entityTypes();
+        if (type == null || !known.contains(type)) {
+            throw Query.invalid("type", Objects.toString(type, "not set"), "one of this member's entity types " + known,
+                    (type != null) ? Suggestion.didYouMean(type, known) : "");
+        }
+        return type;
+    }
+
+    private static EntityView of(OperatedHub hub, EntityCatalog.Listed entity, SanitizedValues values,
+            boolean withState) {
+        ChildKey key = entity.key();
+        byte[] state = entity.state();
+        SanitizedJson shown = SanitizedJson.of("state", state, values);
+        Optional<Claim> claim = hub.hub().registry().find(key).flatMap(ChildRecord::active);
+        return new EntityView(EntityKeys.type(key), EntityKeys.id(key), claim.isPresent(),
+                (state != null) ? version(state) : null, entity.alarm(),
+                (entity.writtenAt() > 0) ? Instant.ofEpochMilli(entity.writtenAt()) : null,
+                shown.error(claim.map(Claim::error).orElse(entity.lastError()), values),
+                (state != null) ? shown.error(readFailure(hub, key, state), values) : null,
+                (state != null) ? state.length : 0, shown.status(), withState ? shown.text() : null,
+                (withState && !shown.restricted()) ? EntityMaintenance.revisionOf(state) : null);
+    }
+
+    private static @Nullable Integer version(byte[] state) {
+        try {
+            return JsonMapper.shared().readTree(state).path("@version").asInt(1);
+        }
+        catch (JacksonException _) {
+            return null;
+        }
+    }
+
+    private static @Nullable String readFailure(OperatedHub hub, ChildKey key, byte[] state) {
+        try {
+            hub.localHub().states().decode(key, EntityKeys.type(key), state, Object.class);
+            return null;
+        }
+        catch (ChildStateException ex) {
+            return String.valueOf(ex.getMessage());
+        }
+    }
+
+}

@@ -1,0 +1,81 @@
+import { deleteEntity, replaceState } from "./actions.js";
+import { read } from "./api.js";
+import { h } from "./dom.js";
+import { PAGE_SIZE, filterForm, pager } from "./lists.js";
+import { href } from "./route.js";
+import {
+  WITHHELD, card, childLink, code, count, empty, errorNotice, errorText, facts, fullTime, heading, pill, relativeTime, statePill, table,
+} from "./widgets.js";
+
+/** The list of stored entities, and the page of one. Neither activates an entity. */
+
+const status = ({ unreadable, active }) => (unreadable ? pill("Unreadable", "bad") : statePill(active ? "ACTIVE" : "PASSIVATED"));
+
+const rows = (found) => table([
+  ["ID", ({ type, id, unreadable, lastError }) => [h("a", { class: "id", href: href("entity", { type, id }), title: id }, id),
+    (unreadable ?? lastError) && h("code", { class: "error" }, errorText(unreadable ?? lastError))], "lead wide"],
+  ["State", status],
+  ["Version", ({ version }) => version],
+  ["Size", ({ bytes }) => count(bytes, "byte")],
+  ["Written", ({ writtenAt }) => writtenAt && relativeTime(writtenAt)],
+  ["Alarm", ({ alarm }) => alarm && relativeTime(alarm)],
+], found, ({ id }) => id);
+
+export const entities = {
+  title: () => "Entities",
+
+  async load(hub, { type, prefix, after }, earlier, summary) {
+    const chosen = type || (await summary).entityTypes[0];
+    return chosen && read(hub, "entities", { type: chosen, prefix, after, limit: PAGE_SIZE });
+  },
+
+  render: (context, page) => [
+    h("div", { class: "title" }, heading("Entities")),
+    h("section", { id: "entities", class: "card", "aria-label": "Entities" },
+      context.summary.entityTypes.length === 0 ? empty("This member has no entity types.") : [
+        filterForm(context, (input, select) => [
+          input("prefix", "ID", "The beginning of the ID"),
+          select("type", "Type", context.summary.entityTypes.map((type) => [type, type])),
+        ]),
+        page && (page.entities.length > 0 ? rows(page.entities) : empty("No stored entities match.")),
+        pager(context, page, count(page?.entities.length ?? 0, "entity", "entities")),
+      ]),
+  ],
+};
+
+const details = (found) => [
+  errorNotice("The stored state cannot be read", found.unreadable, "unreadable"),
+  errorNotice("Last error", found.lastError),
+  h("div", { key: "columns", class: "columns even" },
+    card("stored-state", "Stored state", null, found.status === "SHOWN" ? code(found.json, "Stored state") : empty(WITHHELD[found.status]),
+      !found.revision && h("p", { class: "note" }, "A state that is hidden or partly masked cannot be replaced.")),
+    card("details", "Details", null, facts([
+      ["Type", found.type],
+      found.version && ["Version", found.version],
+      ["Size", count(found.bytes, "byte")],
+      found.writtenAt && ["Written", fullTime(found.writtenAt)],
+      ["Alarm", found.alarm ? fullTime(found.alarm) : "None"],
+      ["Instance", found.active ? childLink(`@entity/${found.type}/${found.id}`) : "None"],
+    ]))),
+];
+
+export const entity = {
+  title: ({ id }) => id,
+
+  tab: "entities",
+
+  load: (hub, { type, id }) => read(hub, "entity", { type, id }).then((found) => ({ found }), (error) => {
+    if (error.status !== 404) {
+      throw error;
+    }
+    return { missing: true };
+  }),
+
+  render: (context, { found, missing } = {}) => [
+    h("a", { class: "back", href: href("entities", { type: context.params.type }) }, "← Entities"),
+    h("div", { class: "title" }, heading(h("span", { class: "id" }, context.params.id)),
+      found && [status(found), h("div", { class: "buttons" }, replaceState(context, found), deleteEntity(context, found))]),
+    found && details(found),
+    missing && card("missing", "Not found", null, empty("This entity is neither stored nor active.")),
+  ],
+};

@@ -1,0 +1,38 @@
+import { discardMessage, retryMessage } from "./actions.js";
+import { read } from "./api.js";
+import { h } from "./dom.js";
+import { PAGE_SIZE, filterForm, pager } from "./lists.js";
+import { SHOW_VALUES, childLink, code, count, empty, errorText, heading, relativeTime, table } from "./widgets.js";
+
+/** The stored messages in one state, in the order of their times. */
+
+const KINDS = [["dead", "Dead letters"], ["pending", "Pending"], ["compensated", "Compensated"]];
+
+const args = (message) => (message.argsStatus === "SHOWN" ? code(message.args, `Arguments of ${message.id}`)
+  : h("span", { class: "quiet" }, message.argsStatus === "HIDDEN" ? `Hidden. See ${SHOW_VALUES}.` : "Too large to show."));
+
+const rows = (context, found) => table([
+  ["Message", ({ id, receiver, method, sender, error }) => [childLink(receiver), h("code", {}, method), h("small", { title: `Sent by ${sender}` }, id),
+    error && h("code", { class: "error", title: errorText(error) }, errorText(error))], "lead wide"],
+  ["Arguments", args, "lead"],
+  ["Due", ({ dueAt }) => relativeTime(dueAt)],
+  ["Failed attempts", ({ attempts }) => attempts],
+  context.mayAct && ["Actions", (message) =>
+    h("div", { class: "buttons" }, message.state === "DEAD" && retryMessage(context, message), discardMessage(context, message)), "actions"],
+], found, ({ id }) => id);
+
+export const messages = {
+  title: () => "Messages",
+
+  load: async (hub, { state, after }, earlier, summary) => (await summary).messages && read(hub, "messages", { state, after, limit: PAGE_SIZE }),
+
+  render: (context, page) => [
+    h("div", { class: "title" }, heading("Messages")),
+    h("section", { id: "messages", class: "card", "aria-label": "Messages" },
+      !context.summary.messages ? empty("Messages need a database. See processhub.durability.store.") : [
+        filterForm(context, (input, select) => select("state", "State", KINDS)),
+        page && (page.messages.length > 0 ? rows(context, page.messages) : empty("No messages are in this state.")),
+        pager(context, page, count(page?.messages.length ?? 0, "message")),
+      ]),
+  ],
+};
