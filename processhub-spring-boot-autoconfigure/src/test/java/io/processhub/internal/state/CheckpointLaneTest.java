@@ -275,7 +275,7 @@ class CheckpointLaneTest {
         CheckpointWriter lane = begin(CLAIM);
         this.allowed.set(false);
         lane.putForConfirmation(state(1));
-        assertThat(lane.awaitConfirmation(LONG)).contains("stopped or replaced").doesNotContain("lease");
+        assertThat(lane.awaitConfirmation(1, LONG)).contains("stopped or replaced").doesNotContain("lease");
     }
 
 }
