@@ -13,6 +13,7 @@ import io.processhub.benchmarks.member.MemberApplication;
 import io.processhub.benchmarks.peers.IgniteMember;
 import io.processhub.benchmarks.peers.PekkoDurableMember;
 import io.processhub.benchmarks.peers.PekkoMember;
+import io.processhub.benchmarks.sql.SqlMember;
 import org.h2.tools.Server;
 
 /**
@@ -155,7 +156,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
     }
 
     boolean isHub() {
-        return this.main == MemberApplication.class;
+        return this.main == MemberApplication.class || this.main == SqlMember.class;
     }
 
     /**

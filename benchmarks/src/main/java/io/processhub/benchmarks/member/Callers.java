@@ -33,13 +33,13 @@ public final class Callers {
     private record Calls(long number, long[] nanos) {
     }
 
-    Callers(Call call, List<String> children) {
+    public Callers(Call call, List<String> children) {
         this.call = call;
         this.children = children;
     }
 
     /** Return the calls per second and the median latency in nanoseconds. */
-    String measure(int callers, long millis) throws Exception {
+    public String measure(int callers, long millis) throws Exception {
         long began = System.nanoTime();
         List<Calls> all = run(callers, millis);
         double seconds = (System.nanoTime() - began) / 1e9;

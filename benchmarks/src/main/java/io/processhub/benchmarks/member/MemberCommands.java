@@ -18,7 +18,7 @@ import io.processhub.ProcessHubOperations;
 import io.processhub.StartOptions;
 
 /** The console commands of a ProcessHub member. */
-final class MemberCommands {
+public final class MemberCommands {
 
     private static final long POLL_NANOS = Duration.ofMillis(1).toNanos();
 
@@ -31,12 +31,12 @@ final class MemberCommands {
 
     private final HazelcastInstance hazelcast;
 
-    MemberCommands(ProcessHubOperations hub, HazelcastInstance hazelcast) {
+    public MemberCommands(ProcessHubOperations hub, HazelcastInstance hazelcast) {
         this.hub = hub;
         this.hazelcast = hazelcast;
     }
 
-    void offer(Console console) {
+    public void offer(Console console) {
         console.on("id", (_) -> this.hub.localMember().id().value())
             .on("age", (_) -> age())
             .on("members", (words) -> awaitMembers(number(words, 0)))

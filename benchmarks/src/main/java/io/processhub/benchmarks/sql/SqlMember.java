@@ -1,0 +1,93 @@
+package io.processhub.benchmarks.sql;
+
+import java.io.IOException;
+
+import javax.sql.DataSource;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.HubProcess;
+import io.processhub.ProcessHubOperations;
+import io.processhub.State;
+import io.processhub.benchmarks.member.Console;
+import io.processhub.benchmarks.member.Journal;
+import io.processhub.benchmarks.member.MemberCommands;
+
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** A member that makes the same deposits through entities and through plain SQL. */
+@SpringBootApplication(proxyBeanMethods = false)
+@EnableTransactionManagement
+public class SqlMember {
+
+@Bean
+DataSource database(@Value("${benchmark.database}") String url) {
+HikariDataSource pool = new HikariDataSource();
+pool.setJdbcUrl(url);
+return pool;
+}
+
+@Bean
+JdbcTemplate jdbc(DataSource database) { return new JdbcTemplate(database); }
+
+@Bean
+JdbcTransactionManager transactionManager(DataSource database) { return new JdbcTransactionManager(database); }
+
+public static void main(String[] args) throws IOException {
+Console console = new Console();
+ConfigurableApplicationContext context = SpringApplication.run(SqlMember.class, args);
+ProcessHubOperations hub = context.getBean(ProcessHubOperations.class);
+new MemberCommands(hub, context.getBean(HazelcastInstance.class)).offer(console);
+new Workloads(hub, context.getBean(JdbcTemplate.class), new TransactionTemplate(context.getBean(JdbcTransactionManager.class))).offer(console);
+console.serve(new Journal());
+}
+
+interface Purse {
+
+long deposit();
+
+long book();
+
+long lastDepositAt();
+
+}
+
+record Funds(long cents) {
+}
+
+@HubProcess(value = "purse", idleTimeout = "10m")
+static class PurseEntity implements Purse {
+
+private final State<Funds> funds;
+
+private final JdbcTemplate jdbc;
+
+private long lastDepositAt;
+
+PurseEntity(State<Funds> funds, JdbcTemplate jdbc) { this.funds = funds; this.jdbc = jdbc; }
+
+@Override
+public long deposit() {
+this.lastDepositAt = Journal.now();
+return this.funds.update(new Funds(0), (old) -> new Funds(old.cents() + 1)).cents();
+}
+
+@Override
+@Transactional
+public long book() { this.jdbc.update("insert into ledger values (1)"); return deposit(); }
+
+@Override
+public long lastDepositAt() { return this.lastDepositAt; }
+
+}
+
+}
