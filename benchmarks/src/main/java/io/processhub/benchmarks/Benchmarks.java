@@ -25,7 +25,7 @@ public final class Benchmarks {
             new Kind("scale", Comparison.SCALE, Comparison::scale),
             new Kind("cluster", ClusterBenchmark.DEFAULTS, ClusterBenchmark::measure),
             new Kind("sql", SqlBenchmark.DEFAULTS, SqlBenchmark::measure),
-new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
+            new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
             new Kind("growth", GrowthBenchmark.DEFAULTS, GrowthBenchmark::measure),
             new Kind("import", ImportBenchmark.DEFAULTS, ImportBenchmark::measure),
             new Kind("simulation", SimulationBenchmark.DEFAULTS, SimulationBenchmark::measure),

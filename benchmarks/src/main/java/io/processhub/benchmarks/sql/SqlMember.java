@@ -29,65 +29,79 @@ import org.springframework.transaction.support.TransactionTemplate;
 @EnableTransactionManagement
 public class SqlMember {
 
-@Bean
-DataSource database(@Value("${benchmark.database}") String url) {
-HikariDataSource pool = new HikariDataSource();
-pool.setJdbcUrl(url);
-return pool;
-}
+    @Bean
+    DataSource database(@Value("${benchmark.database}") String url) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(url);
+        return pool;
+    }
 
-@Bean
-JdbcTemplate jdbc(DataSource database) { return new JdbcTemplate(database); }
+    @Bean
+    JdbcTemplate jdbc(DataSource database) {
+        return new JdbcTemplate(database);
+    }
 
-@Bean
-JdbcTransactionManager transactionManager(DataSource database) { return new JdbcTransactionManager(database); }
+    @Bean
+    JdbcTransactionManager transactionManager(DataSource database) {
+        return new JdbcTransactionManager(database);
+    }
 
-public static void main(String[] args) throws IOException {
-Console console = new Console();
-ConfigurableApplicationContext context = SpringApplication.run(SqlMember.class, args);
-ProcessHubOperations hub = context.getBean(ProcessHubOperations.class);
-new MemberCommands(hub, context.getBean(HazelcastInstance.class)).offer(console);
-new Workloads(hub, context.getBean(JdbcTemplate.class), new TransactionTemplate(context.getBean(JdbcTransactionManager.class))).offer(console);
-console.serve(new Journal());
-}
+    public static void main(String[] args) throws IOException {
+        Console console = new Console();
+        ConfigurableApplicationContext context = SpringApplication.run(SqlMember.class, args);
+        ProcessHubOperations hub = context.getBean(ProcessHubOperations.class);
+        new MemberCommands(hub, context.getBean(HazelcastInstance.class)).offer(console);
+        new Workloads(hub, context.getBean(JdbcTemplate.class),
+                new TransactionTemplate(context.getBean(JdbcTransactionManager.class)))
+            .offer(console);
+        console.serve(new Journal());
+    }
 
-interface Purse {
+    interface Purse {
 
-long deposit();
+        long deposit();
 
-long book();
+        long book();
 
-long lastDepositAt();
+        long lastDepositAt();
 
-}
+    }
 
-record Funds(long cents) {
-}
+    record Funds(long cents) {
+    }
 
-@HubProcess(value = "purse", idleTimeout = "10m")
-static class PurseEntity implements Purse {
+    @HubProcess(value = "purse", idleTimeout = "10m")
+    static class PurseEntity implements Purse {
 
-private final State<Funds> funds;
+        private final State<Funds> funds;
 
-private final JdbcTemplate jdbc;
+        private final JdbcTemplate jdbc;
 
-private long lastDepositAt;
+        private long lastDepositAt;
 
-PurseEntity(State<Funds> funds, JdbcTemplate jdbc) { this.funds = funds; this.jdbc = jdbc; }
+        PurseEntity(State<Funds> funds, JdbcTemplate jdbc) {
+            this.funds = funds;
+            this.jdbc = jdbc;
+        }
 
-@Override
-public long deposit() {
-this.lastDepositAt = Journal.now();
-return this.funds.update(new Funds(0), (old) -> new Funds(old.cents() + 1)).cents();
-}
+        @Override
+        public long deposit() {
+            this.lastDepositAt = Journal.now();
+            return this.funds.update(new Funds(0), (old) -> new Funds(old.cents() + 1)).cents();
+        }
 
-@Override
-@Transactional
-public long book() { this.jdbc.update("insert into ledger values (1)"); return deposit(); }
+        @Override
+        @Transactional
+        public long book() {
+            this.jdbc.update("insert into ledger values (1)");
+            return deposit();
+        }
 
-@Override
-public long lastDepositAt() { return this.lastDepositAt; }
+        @Override
+        public long lastDepositAt() {
+            return this.lastDepositAt;
+        }
 
-}
+    }
 
 }

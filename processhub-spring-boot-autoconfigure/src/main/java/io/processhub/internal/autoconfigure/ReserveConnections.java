@@ -80,6 +80,9 @@ final class ReserveConnections implements BeanPostProcessor, PriorityOrdered, Be
         config.setMinimumIdle(0);
         config.setInitializationFailTimeout(-1);
         // The short attempts must not count as connection timeouts.
+        if (config.getMetricRegistry() != null) {
+            config.setMetricRegistry(null);
+        }
         config.setMetricsTrackerFactory(null);
         HikariDataSource reserve = new HikariDataSource(config);
         this.reserves.add(reserve);

@@ -150,10 +150,9 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     /** Delete the pending messages that a child has sent to itself. */
-    void deleteOwn(SqlSession session, ChildKey child) throws SQLException {
-        List<String> slots = session.query(
-                new Sql("select slot from " + this.table + " where inbox = ? and sender = receiver", inbox(child)),
-                (row) -> row.getString(1));
+    void deleteOwn(SqlSession session, ChildKey child, ChildKey sender) throws SQLException {
+        List<String> slots = session.query(new Sql("select slot from " + this.table + " where inbox = ? and sender = ?",
+                inbox(child), sender.value()), (row) -> row.getString(1));
         for (List<String> part : session.split(slots, (_) -> 0)) {
             session.update(delete(session, part));
         }

@@ -48,6 +48,12 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private final String entityTable;
 
+    private final List<String> tables;
+
+    private final Set<String> otherLocations = ConcurrentHashMap.newKeySet();
+
+    private volatile String schema = "";
+
     private final Settings settings;
 
     /** The databases in which the hub has found its tables. */
@@ -69,6 +75,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         this.keys = new KeyTable(tables.prefix() + "KEY", hubId, settings.keyRetention());
         this.messages = new JdbcMessageStore(this.executor, tables.prefix() + "MESSAGE", hubId);
         this.entityTable = tables.entityTable();
+        this.tables = List.of(this.entityTable, this.keys.table(), tables.prefix() + "MESSAGE");
         this.settings = settings;
     }
 
@@ -80,9 +87,28 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public boolean checkInstalled() {
         if (!isInstalled()) {
-            this.executor.execute((session) -> hasLastColumn(session) && this.locations.add(session.location()));
+            this.executor.execute((session) -> hasLastColumn(session) && locate(session));
         }
         return isInstalled();
+    }
+
+    private boolean locate(SqlSession session) throws SQLException {
+        this.schema = this.entityTable.contains(".") ? "" : session.query(switch (session.dialect()) {
+            case POSTGRESQL ->
+                new Sql("select relnamespace::regnamespace::text from pg_class where oid = to_regclass(?)",
+                        this.entityTable);
+            case MYSQL, MARIADB -> new Sql("select concat('`', replace(database(), '`', '``'), '`')");
+            case H2 -> new Sql("select quote_ident(current_schema)");
+        }, (row) -> row.getString(1)).getFirst() + ".";
+        return this.locations.add(session.location());
+    }
+
+    private String qualify(String sql) {
+        String qualified = sql;
+        for (String table : this.tables) {
+            qualified = qualified.replace(" " + table + " ", " " + this.schema + table + " ");
+        }
+        return qualified;
     }
 
     /**
@@ -175,13 +201,13 @@ public final class JdbcTransactionalStore implements TransactionalStore {
             return false;
         }
         for (Commit commit : commits) {
-            if (commit.attachments().purge() && commit.child() != null) {
+            if (commit.attachments().purge() && commit.child() != null && commit.write() != null) {
                 // The keys of a stopped child are left to expire, because its next start
                 // gets another row.
                 if (commit.write() instanceof Replace write) {
                     this.keys.deleteAll(session, write.key());
                 }
-                this.messages.deleteOwn(session, commit.child());
+                this.messages.deleteOwn(session, commit.child(), commit.write().key());
             }
         }
         return true;
@@ -204,7 +230,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     public @Nullable SharedTransaction join(Connection connection) {
         try {
             return (!connection.getAutoCommit() && isHubDatabase(SqlSession.locationOf(connection)))
-                    ? new Shared(SqlSession.within(connection, this.settings.timeout())) : null;
+                    ? new Shared(SqlSession.within(connection, this.settings.timeout(), this::qualify)) : null;
         }
         catch (SQLException ex) {
             throw translate(ex);
@@ -213,8 +239,9 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     /** A refreshed {@code DataSource} may have moved the hub to a new address. */
     private boolean isHubDatabase(String location) {
-        if (isInstalled() && !this.locations.contains(location)) {
+        if (isInstalled() && !this.locations.contains(location) && !this.otherLocations.contains(location)) {
             this.locations.add(this.executor.execute(SqlSession::location));
+            this.otherLocations.add(location);
         }
         return this.locations.contains(location);
     }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,12 @@ public final class SqlSession {
     private boolean inTransaction;
 
     private boolean shared;
+
+    /**
+     * Adds the hub's schema to the table names, because the application may have selected
+     * another.
+     */
+    private UnaryOperator<String> qualifier = UnaryOperator.identity();
 
     private boolean idleLimited;
 
@@ -72,10 +79,12 @@ public final class SqlSession {
     }
 
     /** Create a session within a transaction that the application commits. */
-    static SqlSession within(Connection connection, Duration timeout) throws SQLException {
+    static SqlSession within(Connection connection, Duration timeout, UnaryOperator<String> qualifier)
+            throws SQLException {
         SqlSession session = new SqlSession(connection, Dialect.of(connection), timeout, Commit::send);
         session.inTransaction = true;
         session.shared = true;
+        session.qualifier = qualifier;
         return session;
     }
 
@@ -147,7 +156,7 @@ public final class SqlSession {
         boolean wrapped = this.dialect == Dialect.POSTGRESQL && !this.inTransaction;
         String text = wrapped
                 ? "begin isolation level read committed; " + postgresSettings() + "; " + sql.text() + "; commit"
-                : this.settings + sql.text();
+                : this.settings + this.qualifier.apply(sql.text());
         this.settings = "";
         try (PreparedStatement statement = this.connection.prepareStatement(text)) {
             if (this.dialect.isMySqlFamily()) {

@@ -137,10 +137,9 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
         if (bean == null) {
             return isKnownElsewhere(type) ? null : "no member has the type '" + type + "'";
         }
-        if (Handover.class.isAssignableFrom(bean.toClass())
-                || this.types.stateType(type) != null && !this.types.isDurable(type)) {
+        if ((this.types.stateType(type) != null) ? !this.types.isDurable(type) : this.types.surelyHasState(type)) {
             return "the state of type '" + type
-                    + "' cannot be committed together with a message. Make the type durable, and use a State instead of Handover";
+                    + "' cannot be committed together with a message. Make the type durable, and give it a State if it implements Handover or AlarmListener";
         }
         return (bean.toClass().isInterface() || ChildMethods.of(bean).find(method) != null) ? null
                 : ChildMethods.of(bean).missing(method);

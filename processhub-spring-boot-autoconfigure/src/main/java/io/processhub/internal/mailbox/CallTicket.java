@@ -95,8 +95,7 @@ final class CallTicket {
         }
         else if (work != null && this.owned && this.keyed != null) {
             ValueJson json = call.args().json();
-            work.keyedBy(this.keyed, (value) -> ReplyGate.encode(CallResult.of(value, target.reply(), json), json),
-                    target.reply() == void.class);
+            work.keyedBy(this.keyed, (value) -> ReplyGate.encode(CallResult.of(value, target.reply(), json), json));
             if (ChildMethods.isAsync(target.method())) {
                 // Another thread must not commit the call's work before its key is
                 // stored.
@@ -217,7 +216,7 @@ final class CallTicket {
         MessageAttempt delivered = this.attempt;
         if (work != null && delivered != null && work.transaction().hasCommitted()
                 && result instanceof CallResult.Failed failed) {
-            delivered.end((this.threw && !work.transaction().hasTakenEffect()) ? MessageAttempt.Verdict.REFUSED
+            delivered.end((this.threw && !work.transaction().hasTakenEffect()) ? MessageAttempt.Verdict.ABANDONED
                     : MessageAttempt.Verdict.DONE, failed.failure().text());
         }
     }

@@ -171,7 +171,13 @@ public final class Callee {
             ticket.returned();
         }
         catch (Throwable ex) {
-            call.reply(failed(outcome, ex, invoked));
+            CallResult failure = failed(outcome, ex, invoked);
+            if (ex instanceof InterruptedException && call.replies() instanceof MessageAttempt attempt) {
+                // Count the attempt, because a message that always hangs must not stay
+                // first in its inbox.
+                attempt.end(MessageAttempt.Verdict.FAILED, "the method was interrupted");
+            }
+            call.reply(failure);
             return ex;
         }
         finally {
@@ -198,8 +204,7 @@ public final class Callee {
             return thrown;
         }
         catch (ChildStateException ex) {
-            // No handling is needed: the failed write has been logged, and the child is
-            // being restarted.
+            CallFailures.log(key, task.operation(), ex);
             return ex;
         }
         finally {
@@ -257,7 +262,14 @@ public final class Callee {
         }
         long caller = Thread.currentThread().threadId();
         result.whenComplete((reply, failure) -> {
-            if ((failure != null || outcome.ticket().mayWait()) && Thread.currentThread().threadId() != caller) {
+            UnitOfWork completing = (Thread.currentThread().threadId() != caller) ? UnitOfWork.current() : null;
+            if (completing != null && completing.hasState()) {
+                // The reply may show a change that the completing call has not committed
+                // yet.
+                completing.afterEnd((problem) -> Threads.virtual("processhub-confirm")
+                    .start(() -> fulfil(token, outcome, reply, (failure != null) ? failure : problem)));
+            }
+            else if ((failure != null || outcome.ticket().mayWait()) && Thread.currentThread().threadId() != caller) {
                 // Wait for the store on a new thread, because the thread that completed
                 // the future might not be allowed to block.
                 Threads.virtual("processhub-confirm").start(() -> fulfil(token, outcome, reply, failure));

@@ -3,11 +3,9 @@ package io.processhub.internal.mailbox;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 import io.processhub.internal.runtime.TextDigest;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The idempotency key of a call, in the form in which it is sent with the call.
@@ -56,32 +54,6 @@ public record IdempotencyKey(UUID hash, long sentAt, boolean retry, @Nullable UU
         copy.put(ENTRY,
                 this.hash + " " + this.sentAt + " " + this.retry + ((this.request != null) ? " " + this.request : ""));
         return copy;
-    }
-
-    /**
-     * Return a hash of a call's arguments, which is never 0. It ignores what differs
-     * between JVMs and application versions: the order within a collection, the scale of
-     * a number, and properties that are null.
-     */
-    static long fingerprint(IncomingArguments args) {
-        return TextDigest
-            .of(args.json().tree(args.text()).valueStream().map(IdempotencyKey::canonical).toList().toString())
-            .getMostSignificantBits() | 1;
-    }
-
-    private static String canonical(JsonNode node) {
-        if (node.isObject()) {
-            return node.propertyStream()
-                .map((property) -> Map.entry(property.getKey(), canonical(property.getValue())))
-                .filter((property) -> !property.getValue().equals("null"))
-                .map((property) -> property.getKey().length() + " " + property)
-                .sorted()
-                .collect(Collectors.joining(",", "{", "}"));
-        }
-        if (node.isArray()) {
-            return node.valueStream().map(IdempotencyKey::canonical).sorted().toList().toString();
-        }
-        return node.isNumber() ? node.decimalValue().stripTrailingZeros().toString() : node.toString();
     }
 
 }

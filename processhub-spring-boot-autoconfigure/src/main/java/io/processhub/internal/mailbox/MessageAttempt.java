@@ -45,11 +45,14 @@ public record MessageAttempt(StoredMessage message, MessageOutbox outbox, Boolea
         /** The method failed, and may be retried. */
         FAILED,
 
+        /** The method threw a business exception. */
+        REFUSED,
+
         /**
-         * The method threw a business exception, or failed after it had committed some
-         * SQL.
+         * The method failed after it had committed some SQL, so the message is already a
+         * dead letter.
          */
-        REFUSED
+        ABANDONED
 
     }
 

@@ -10,12 +10,14 @@ import java.util.function.Supplier;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
 import io.processhub.IdempotencyConflictException;
+import io.processhub.internal.json.CanonicalArguments;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.persistence.ChildState;
 import io.processhub.internal.persistence.ConfirmedWrites;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.runtime.StateRow;
+import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.type.ChildMethods;
@@ -141,7 +143,7 @@ public final class ReplyGate {
         Instant now = this.clock.instant();
         StateEnvelope.Receipt receipt = new StateEnvelope.Receipt(key.sentAt(), now.toEpochMilli(), null,
                 key.identity(methods.stableName(call.method())),
-                current.isOwned() ? IdempotencyKey.fingerprint(call.args()) : 0);
+                current.isOwned() ? fingerprint(call.args(), methods.find(call.method())) : 0);
         Admission admission;
         try {
             admission = writes.admit(new StateJournal.KeyedCall(key.hash(), receipt, key.retry(), current.isOwned()),
@@ -167,6 +169,13 @@ public final class ReplyGate {
                             + " reply is not available; the call was not executed again");
         }
         return null;
+    }
+
+    /** Return a hash of a method's arguments, which is never 0. */
+    private static long fingerprint(IncomingArguments args, ChildMethods.@Nullable Target target) {
+        return TextDigest
+            .of((target != null) ? CanonicalArguments.canonical(args.json().tree(args.text()), target.types()) : "")
+            .getMostSignificantBits() | 1;
     }
 
     static byte[] encode(CallResult result, ValueJson json) {

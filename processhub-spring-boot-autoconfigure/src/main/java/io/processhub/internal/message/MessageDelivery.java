@@ -260,9 +260,11 @@ public final class MessageDelivery implements MessageOutbox {
             count(Event.RETRIED).increment();
             return retry(message, EntitySettings.alarmRetryDelay(attempts), attempts, outcome);
         }
-        if (commit(DeliveryRules.bury(message, outcome.cause(), now()))) {
-            count((message.compensation() != null) ? Event.COMPENSATED : Event.DEAD).increment();
-            if (message.compensation() == null) {
+        boolean abandoned = outcome.verdict() == Verdict.ABANDONED;
+        if (abandoned || commit(DeliveryRules.bury(message, outcome.cause(), now()))) {
+            boolean compensated = !abandoned && message.compensation() != null;
+            count(compensated ? Event.COMPENSATED : Event.DEAD).increment();
+            if (!compensated) {
                 warn("A message to child {} has become a dead letter. Retry or discard it in the dashboard or at the processhub endpoint{}: {}",
                         message.receiver(), outcome.cause());
             }

@@ -16,6 +16,7 @@ import io.processhub.internal.persistence.ChildState;
 import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.runtime.MessageChange;
 import io.processhub.internal.runtime.MessageStore;
+import io.processhub.internal.runtime.StateRow;
 import io.processhub.internal.runtime.StoredMessage;
 import io.processhub.internal.state.StateSettings;
 
@@ -60,7 +61,10 @@ public final class MessageSender {
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {
         MessageStore store = this.delivery.requireDatabase().messages();
         ChildState child = UnitOfWork.currentChild();
-        ChildKey running = (child != null) ? child.key() : ChildThread.currentKey();
+        // A row distinguishes the starts of a child, so that a stop deletes only the
+        // timers of its own start.
+        StateRow row = (child != null) ? child.row() : null;
+        ChildKey running = (row != null) ? row.key() : (child != null) ? child.key() : ChildThread.currentKey();
         String sender = (running != null) ? running.value() : CallerTransaction.sender(this.delivery);
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)

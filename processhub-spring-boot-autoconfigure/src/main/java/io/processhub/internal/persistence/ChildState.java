@@ -293,8 +293,8 @@ public final class ChildState {
      * they can.
      */
     public @Nullable String messageObstacle(MessageOutbox outbox) {
-        if (isPersisted()) {
-            return "the fields of a Handover cannot be committed together with a message. Keep the state in a State instead";
+        if (this.writes != null && !isOwned()) {
+            return "the fields of a Handover, and the alarm of a child without a State, cannot be committed together with a message. Give the child a State";
         }
         if (outbox.database() != database()) {
             return "the message belongs to another hub";
@@ -745,6 +745,11 @@ public final class ChildState {
         long begin = System.nanoTime();
         try {
             byte[] bytes = used.bean().export();
+            if (this.row != null) {
+                // A row's idempotency keys are attached to the write, instead of being
+                // part of the bytes.
+                used.writes().write((journal) -> journal.export(bytes));
+            }
             byte[] changed = used.writes().read((journal) -> journal.export(bytes));
             Duration left = limit().minusNanos(System.nanoTime() - begin);
             CheckpointWriter lane = used.writes().lane();

@@ -1,8 +1,10 @@
 package io.processhub.internal.persistence;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -41,7 +43,10 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof ConfigurableTransactionManager manager && bean instanceof PlatformTransactionManager) {
-            manager.addListener(new Listener());
+            // The application may have set an immutable collection.
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            listeners.add(new Listener());
+            manager.setTransactionExecutionListeners(listeners);
         }
         return bean;
     }

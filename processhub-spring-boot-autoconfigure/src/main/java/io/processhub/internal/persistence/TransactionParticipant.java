@@ -2,6 +2,7 @@ package io.processhub.internal.persistence;
 
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
 
@@ -56,7 +57,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
      */
     private final @Nullable TransactionExecution execution;
 
-    private @Nullable Object resource;
+    private final List<Object> resources = List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
+
+    private boolean connected;
 
     private @Nullable SharedTransaction shared;
 
@@ -97,7 +100,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
         String obstacle = null;
         try {
             UnitOfWork.requireCommitted();
-            obstacle = participant.connect();
+            // Leave the transaction of a child without a state alone unless it sends a
+            // message.
+            obstacle = unit.isFenced() ? participant.connect() : null;
             if (execution != null) {
                 unit.flush();
             }
@@ -115,31 +120,45 @@ public final class TransactionParticipant implements TransactionSynchronization 
      * changes, if it cannot.
      */
     private @Nullable String connect() {
+        this.connected = true;
         TransactionalStore database = this.child.database();
         String obstacle = TransactionSynchronizationManager.isCurrentTransactionReadOnly()
                 ? "that transaction is read-only" : this.child.transactionObstacle();
         if (obstacle != null || database == null) {
             return obstacle;
         }
-        for (Object bound : TransactionSynchronizationManager.getResourceMap().values()) {
+        for (Object bound : this.resources) {
             if (!(bound instanceof ConnectionHolder holder) || belongsToOuter(bound)) {
                 continue;
             }
             SharedTransaction joined = database.join(holder.getConnection());
             if (joined != null) {
-                this.resource = bound;
+
                 this.shared = joined;
-                if (this.unit.isFenced()) {
-                    joined.limitIdleTime(Duration.ofMillis(holder.hasTimeout() ? holder.getTimeToLiveInMillis() : 0));
-                }
+                joined.limitIdleTime(Duration.ofMillis(holder.hasTimeout() ? holder.getTimeToLiveInMillis() : 0));
                 return null;
             }
         }
         return OTHER_DATABASE;
     }
 
+    /** Prepare the current transaction, if there is one, for a message. */
+    static void connectCurrent() {
+        TransactionParticipant participant = INNERMOST.get();
+        if (participant != null) {
+            participant.connectIfNeeded();
+        }
+    }
+
+    private void connectIfNeeded() {
+        String obstacle = this.connected ? null : connect();
+        if (obstacle != null) {
+            this.unit.transaction().restrict(obstacle);
+        }
+    }
+
     private boolean belongsToOuter(Object bound) {
-        return this.outer != null && (this.outer.resource == bound || this.outer.belongsToOuter(bound));
+        return this.outer != null && (this.outer.resources.contains(bound) || this.outer.belongsToOuter(bound));
     }
 
     /**
@@ -164,7 +183,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
         if (unit == null || !unit.isCall() || !unit.enter()) {
             return invocation.proceed();
         }
-        TransactionParticipant own = unit.isFenced() ? INNERMOST.get() : null;
+        TransactionParticipant own = INNERMOST.get();
         try {
             Object result = invocation.proceed();
             if (own != null) {
@@ -200,7 +219,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
      * commit.
      */
     private void rollBackOnly() {
-        if (this.execution != null) {
+        if (this.execution != null && this.connected) {
             this.execution.setRollbackOnly();
         }
     }
@@ -261,6 +280,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
                     "could not join the transaction: " + FailureText.of(this.veto), this.veto);
         }
         this.unit.flush();
+        if (this.unit.transaction().messageCount() > 0) {
+            connectIfNeeded();
+        }
         CallTransaction.Changes prepared = this.unit.transaction().prepare(this.unit.continuesAfterCommit());
         if (this.shared != null && !write(this.shared, prepared)) {
             String problem = "this instance has been replaced, or its message has been canceled";

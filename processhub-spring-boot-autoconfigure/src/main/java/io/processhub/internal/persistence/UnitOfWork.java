@@ -1,6 +1,7 @@
 package io.processhub.internal.persistence;
 
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -36,6 +37,9 @@ public final class UnitOfWork {
 
     private static final int MAX_MESSAGES = 10_000;
 
+    private static final Consumer<@Nullable Throwable> NO_ACTION = (_) -> {
+    };
+
     private final ChildState child;
 
     private final @Nullable OwnedState state;
@@ -54,6 +58,10 @@ public final class UnitOfWork {
     private @Nullable Runnable next;
 
     private boolean entered;
+
+    private boolean undone;
+
+    private Consumer<@Nullable Throwable> endActions = NO_ACTION;
 
     private boolean inMethod;
 
@@ -174,13 +182,10 @@ public final class UnitOfWork {
      * Store an idempotency key with this call.
      * @param encoder encodes the method's return value
      */
-    public void keyedBy(StateJournal.Admission.Execute key, Function<@Nullable Object, byte @Nullable []> encoder,
-            boolean isVoid) {
+    public void keyedBy(StateJournal.Admission.Execute key, Function<@Nullable Object, byte @Nullable []> encoder) {
         this.transaction.triggeredBy(new CallTransaction.Trigger.Key(key));
         this.replies = encoder;
-        if (isVoid && !continuesAfterCommit()) {
-            this.transaction.setReply(encoder.apply(null), false);
-        }
+
     }
 
     /** Consume a message with this call. */
@@ -209,6 +214,9 @@ public final class UnitOfWork {
             throw new ProcessHubException(
                     "Child '" + this.child.key() + "' cannot send or cancel the message, because " + obstacle + ".");
         }
+        if (HAS_TRANSACTIONS) {
+            TransactionParticipant.connectCurrent();
+        }
         lock();
         this.transaction.add(change);
         this.outbox = target;
@@ -229,7 +237,7 @@ public final class UnitOfWork {
         this.inMethod = false;
     }
 
-    boolean hasState() {
+    public boolean hasState() {
         return this.state != null;
     }
 
@@ -243,7 +251,7 @@ public final class UnitOfWork {
 
     /** Record the method's result while its own transaction is still open. */
     void returned(@Nullable Object value, boolean complete) {
-        this.transaction.setReply(complete ? this.replies.apply(value) : null, true);
+        this.transaction.returned(complete ? this.replies.apply(value) : null);
     }
 
     /**
@@ -292,6 +300,7 @@ public final class UnitOfWork {
      * @throws ChildStateException if a necessary write is not confirmed
      */
     public void fail(byte @Nullable [] reply, boolean declared) {
+        this.undone = true;
         boolean untouched = !this.transaction.hasCommitted()
                 || this.state != null && this.state.writes().read(StateJournal::revision) == this.untouchedRevision;
         commit(this.transaction.fail(reply, !declared && untouched));
@@ -361,9 +370,18 @@ public final class UnitOfWork {
     }
 
     void rolledBack() {
+        this.undone = true;
         if (this.copy != null) {
             this.copy.rolledBack();
         }
+    }
+
+    /**
+     * Run an action when this unit has ended. It receives an exception if changes of the
+     * unit were dropped or not confirmed.
+     */
+    public void afterEnd(Consumer<@Nullable Throwable> action) {
+        this.endActions = this.endActions.andThen(action);
     }
 
     /** Release the state, and unbind this unit from the current thread. */
@@ -376,6 +394,12 @@ public final class UnitOfWork {
         }
         if (CURRENT.get() == this) {
             CURRENT.remove();
+        }
+        if (this.endActions != NO_ACTION) {
+            this.endActions
+                .accept(!this.undone && !this.child.isAbandoned() ? null : new ChildStateException(this.child.key(),
+                        "the call that completed this reply was rolled back or not confirmed", null));
+            this.endActions = NO_ACTION;
         }
     }
 

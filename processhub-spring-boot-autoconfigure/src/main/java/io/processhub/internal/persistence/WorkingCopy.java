@@ -37,17 +37,35 @@ final class WorkingCopy {
 
     private boolean locked;
 
+    private boolean blind;
+
+    private boolean changedInPlace;
+
+    /**
+     * The last value that a rollback has dropped, which the method may still refer to.
+     */
+    private @Nullable Dropped dropped;
+
+    private record Dropped(Object value, byte[] snapshot, boolean holdsUndoneChanges) {
+    }
+
     WorkingCopy(OwnedState state, CallTransaction transaction, @Nullable Long revision) {
         this.state = state;
         this.transaction = transaction;
         this.revision = revision;
+        this.blind = revision == null;
     }
 
+    /**
+     * Return the revision that later changes of this thread are based on, or null if it
+     * has never read the state.
+     */
     @Nullable Long revision() {
-        return this.revision;
+        return this.blind ? null : this.revision;
     }
 
     @Nullable Object value() {
+        this.blind = false;
         if (!this.loaded) {
             // Without the lock, reading is still safe. A change then checks the revision.
             this.locked = this.locked || this.state.tryLock();
@@ -69,6 +87,7 @@ final class WorkingCopy {
     }
 
     private void track(@Nullable Object next) {
+        this.changedInPlace = false;
         this.baseline = (next == null || isImmutable(next)) ? null : this.state.snapshot(next);
         this.value = next;
         this.loaded = true;
@@ -93,6 +112,13 @@ final class WorkingCopy {
 
     void set(@Nullable Object next) {
         byte[] bytes = (next != null) ? this.state.encode(next) : null;
+        if (this.dropped != null && this.dropped.value() == next) {
+            if (this.dropped.holdsUndoneChanges()) {
+                throw outdated();
+            }
+            this.dropped = null;
+        }
+        this.changedInPlace = next == this.value && (this.changedInPlace || !Arrays.equals(bytes, this.baseline));
         lock();
         long stored = this.state.writes().read(StateJournal::revision);
         if (this.revision != null && this.revision != stored) {
@@ -110,9 +136,19 @@ final class WorkingCopy {
 
     /** Record a change that was made in place. */
     void flush() {
+        if (this.dropped != null
+                && !Arrays.equals(this.dropped.snapshot(), this.state.snapshot(this.dropped.value()))) {
+            throw outdated();
+        }
         if (isModified()) {
             set(this.value);
         }
+    }
+
+    private ChildStateException outdated() {
+        return new ChildStateException(this.state.key(),
+                "a value was used again after its changes had been rolled back. Read the state again within each transaction.",
+                null);
     }
 
     private boolean isModified() {
@@ -134,6 +170,10 @@ final class WorkingCopy {
     void rolledBack() {
         try {
             this.loaded &= this.source == this.state.writes().<byte @Nullable []>read(this::current) && !isModified();
+            if (!this.loaded && this.value != null && this.baseline != null) {
+                this.dropped = new Dropped(this.value, this.state.snapshot(this.value),
+                        this.changedInPlace || isModified());
+            }
         }
         catch (ChildStateException ex) {
             this.loaded = false;

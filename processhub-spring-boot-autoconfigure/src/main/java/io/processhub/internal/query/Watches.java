@@ -172,14 +172,13 @@ public final class Watches {
 
         synchronized void update(String type, @Nullable StoredState stored, List<Watcher<?>> joined) {
             // A backup may be behind the copy that was read before its member died.
-            if (stored != null && this.stamp != null && this.stamp.isNewerThan(stored)) {
-                return;
-            }
-            this.stamp = (stored != null) ? new StoredState(stored.startId(), stored.epoch(), stored.version(), null)
-                    : this.stamp;
+            boolean older = stored != null && this.stamp != null && this.stamp.isNewerThan(stored);
+            this.stamp = (stored != null && !older)
+                    ? new StoredState(stored.startId(), stored.epoch(), stored.version(), null) : this.stamp;
             Value before = this.latest;
             byte[] state = (stored != null) ? StateEnvelope.salvage(stored.bytes()).state() : null;
-            Value after = (before != null && Arrays.equals(before.state(), state)) ? before : new Value(type, state);
+            Value after = (before != null && (older || Arrays.equals(before.state(), state))) ? before
+                    : new Value(type, state);
             this.latest = after;
             joined.forEach((watcher) -> {
                 this.joining.remove(watcher);

@@ -25,11 +25,14 @@ import org.jspecify.annotations.Nullable;
  * <li>A change is rejected within a scope that could not commit it atomically.</li>
  * <li>The call's <em>trigger</em>, which is its idempotency key, message or alarm, is
  * recorded by its first commit, so that no retry repeats that commit.</li>
+ * <li>An inner scope is a side effect. It never records the trigger.</li>
  * </ul>
  * This class performs no I/O and reads no clock, and the simulation runs it unchanged. It
  * is not thread-safe.
  */
 public final class CallTransaction {
+
+    private static final String UNFINISHED = "The method committed a transaction of its own, and then failed or has not finished. A retry repeats that transaction. Annotate the method with @Transactional.";
 
     private final ChildKey child;
 
@@ -54,6 +57,12 @@ public final class CallTransaction {
     private boolean tookEffect;
 
     private boolean split;
+
+    /**
+     * Whether the message has been replaced by a dead letter, which the end of the call
+     * removes.
+     */
+    private boolean unfinished;
 
     /** What has caused a call, and must cause it only once. */
     public sealed interface Trigger {
@@ -145,25 +154,28 @@ public final class CallTransaction {
     }
 
     public void setState(byte @Nullable [] bytes) {
-        beforeChange();
+        beforeChange(true);
         this.state = new Assignment<byte @Nullable []>(bytes);
     }
 
     public void setAlarm(@Nullable Instant time) {
-        beforeChange();
+        beforeChange(true);
         this.alarm = new Assignment<@Nullable Instant>(time);
     }
 
     public void add(MessageChange change) {
-        beforeChange();
+        beforeChange(false);
         this.messages.add(change);
     }
 
-    private void beforeChange() {
+    private void beforeChange(boolean once) {
         Scope scope = this.scopes.peek();
         String obstacle = (scope == null) ? null : scope.suspended
                 ? "the transaction is suspended (propagation NOT_SUPPORTED). Make the change within the transaction"
                 : scope.obstacle;
+        if (obstacle == null && once && this.trigger != null && isInInnerScope()) {
+            obstacle = "a retry of this keyed call, message or alarm would repeat an inner transaction (propagation REQUIRES_NEW). Make the change in the outer transaction";
+        }
         if (obstacle != null) {
             throw new ChildStateException(this.child,
                     "the change cannot be part of the current Spring transaction, because " + obstacle + ".", null);
@@ -204,6 +216,18 @@ public final class CallTransaction {
         return isInScope() && hasPending();
     }
 
+    private boolean isInInnerScope() {
+        return this.scopes.size() > 1;
+    }
+
+    /**
+     * Record why the current scope cannot include the child's changes, if that was not
+     * known when it began.
+     */
+    public void restrict(String obstacle) {
+        this.scopes.element().obstacle = obstacle;
+    }
+
     public void setSuspended(boolean suspended) {
         this.scopes.element().suspended = suspended;
     }
@@ -218,14 +242,13 @@ public final class CallTransaction {
     }
 
     /**
-     * Record the reply, so that the current scope commits it.
+     * Record that the method has returned within the current scope, which then commits
+     * its reply.
      * @param encoded the reply, or {@code null} if it is not known yet
-     * @param hasReturned whether the method has returned, as opposed to having only one
-     * possible reply
      */
-    public void setReply(byte @Nullable [] encoded, boolean hasReturned) {
+    public void returned(byte @Nullable [] encoded) {
         this.reply = encoded;
-        this.returned = hasReturned;
+        this.returned = true;
     }
 
     /**
@@ -235,23 +258,38 @@ public final class CallTransaction {
      */
     public Changes prepare(boolean continues) {
         Scope scope = this.scopes.element();
-        // An inner transaction without changes, such as an audit record, is a side
-        // effect.
+
         scope.carriesChanges = scope.obstacle == null
-                && (hasPending() || this.scopes.size() == 1 && (this.returned || !continues));
+                && (hasPending() || !isInInnerScope() && (this.returned || !continues));
         scope.obstacle = "that transaction is already being committed. Make the change earlier";
-        return scope.carriesChanges ? changes() : Changes.NONE;
+        if (!scope.carriesChanges) {
+            return Changes.NONE;
+        }
+        return isInInnerScope() ? new Changes(this.state, this.alarm, List.copyOf(this.messages), null)
+                : changes(isConclusive());
     }
 
     public void committed() {
-        if (this.scopes.pop().carriesChanges) {
-            recordCommit();
+        boolean carried = this.scopes.pop().carriesChanges;
+        if (carried && isInScope()) {
+            restore(Mark.EMPTY);
         }
+        else if (carried) {
+            recordCommit(isConclusive());
+        }
+    }
+
+    /**
+     * A scope with nothing but SQL may be the call's whole work, or only its first step.
+     */
+    private boolean isConclusive() {
+        return hasPending() || this.returned;
     }
 
     public void rolledBack() {
         restore(this.scopes.pop().start);
-        this.returned = false;
+        this.returned &= isInScope();
+        this.reply = this.returned ? this.reply : this.storedReply;
     }
 
     /**
@@ -260,8 +298,8 @@ public final class CallTransaction {
      */
     public Changes finish(byte @Nullable [] encoded) {
         this.reply = encoded;
-        Changes rest = changes();
-        recordCommit();
+        Changes rest = changes(true);
+        recordCommit(true);
         return rest;
     }
 
@@ -278,8 +316,7 @@ public final class CallTransaction {
             case Trigger.Key _ when !repeatable -> finish(failure);
             case Trigger.Key(StateJournal.Admission.Execute call) when this.triggerRecorded ->
                 new Changes(null, null, List.of(), new KeyChange(call.key(), call.receipt(), true));
-            case Trigger.Delivery(StoredMessage message) when usedUp ->
-                new Changes(null, null, List.of(new MessageChange.Send(message)), null);
+
             case Trigger.Alarm(Instant time) when usedUp ->
                 new Changes(null, new Assignment<@Nullable Instant>(time), List.of(), null);
             case null, default -> Changes.NONE;
@@ -290,12 +327,19 @@ public final class CallTransaction {
         restore(Mark.EMPTY);
     }
 
-    private Changes changes() {
+    private Changes changes(boolean conclusive) {
         boolean clearsAlarm = this.trigger instanceof Trigger.Alarm && !this.triggerRecorded && this.alarm == null;
         List<MessageChange> all = new ArrayList<>(this.messages);
         StoredMessage consumed = messageToConsume();
         if (consumed != null) {
             all.addFirst(new MessageChange.Consume(consumed));
+        }
+        if (consumed != null && !conclusive) {
+            all.add(new MessageChange.Send(
+                    consumed.as(StoredMessage.Status.DEAD, consumed.attempts() + 1, UNFINISHED)));
+        }
+        if (this.unfinished && conclusive && this.trigger instanceof Trigger.Delivery(StoredMessage message)) {
+            all.add(new MessageChange.Cancel(message.id()));
         }
         return new Changes(this.state, clearsAlarm ? new Assignment<@Nullable Instant>(null) : this.alarm, all,
                 keyToStore());
@@ -312,8 +356,9 @@ public final class CallTransaction {
                         ? new KeyChange(call.key(), call.receipt().withReply(this.reply), false) : null;
     }
 
-    private void recordCommit() {
-        this.tookEffect |= hasPending() || this.returned;
+    private void recordCommit(boolean conclusive) {
+        this.unfinished = !conclusive && (this.unfinished || !this.triggerRecorded);
+        this.tookEffect |= isConclusive();
         this.triggerRecorded = true;
         this.storedReply = this.reply;
         restore(Mark.EMPTY);

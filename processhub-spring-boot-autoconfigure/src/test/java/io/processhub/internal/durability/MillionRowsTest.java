@@ -111,7 +111,8 @@ class MillionRowsTest {
                     System.out.printf("%s, %s statistics, %s: %.1f ms, at most %d reads%n", Dialect.of(database),
                             statistics, name, nanos / 1e6 / (EXECUTIONS - 100), most);
                 });
-                jdbc.execute(analyze + "PROCESSHUB_ENTITY, PROCESSHUB_STATE, PROCESSHUB_CHILD, PROCESSHUB_KEY, PROCESSHUB_MESSAGE");
+                jdbc.execute(analyze
+                        + "PROCESSHUB_ENTITY, PROCESSHUB_STATE, PROCESSHUB_CHILD, PROCESSHUB_KEY, PROCESSHUB_MESSAGE");
             }
         }
     }
@@ -123,12 +124,15 @@ class MillionRowsTest {
                 + IntStream.range(0, 1000).mapToObj((i) -> "(" + i + ")").collect(Collectors.joining(",")));
         String million = " from (select 1000000 + a.i * 1000 + b.i as n from thousand a, thousand b) numbers order by n";
         jdbc.execute(
-                "insert into PROCESSHUB_ENTITY select 'hub', concat('k', n), 1, 1, 'state', mod(n * 7919, 1000000) * 86, null, 1" + million);
-jdbc.execute("insert into PROCESSHUB_KEY select concat('a', n), 'hub', 1, null, 9000000000000" + million);
-// Half of the messages are due, and half of those are for one receiver.
-jdbc.update("insert into PROCESSHUB_MESSAGE (slot, id, hub_id, sender, receiver, method, args, context, status, attempts, sent_at, queue, ready_at, inbox, due_at, retry_at, poll_queue, poll_at)"
-+ " select concat('m', n), concat('m', n), 'hub', 's', 'r', '', '', '', 'PENDING', 0, 1, ?, n, case when mod(n, 2) = 0 then ? else concat('r', n) end, case when n < 1500000 then 0 else n end, 0, ?, n" + million,
-TextDigest.hex("hub", "PENDING"), TextDigest.hex("hub", "r"), TextDigest.hex("hub", "PENDING"));
+                "insert into PROCESSHUB_ENTITY select 'hub', concat('k', n), 1, 1, 'state', mod(n * 7919, 1000000) * 86, null, 1"
+                        + million);
+        jdbc.execute("insert into PROCESSHUB_KEY select concat('a', n), 'hub', 1, null, 9000000000000" + million);
+        // Half of the messages are due, and half of those are for one receiver.
+        jdbc.update(
+                "insert into PROCESSHUB_MESSAGE (slot, id, hub_id, sender, receiver, method, args, context, status, attempts, sent_at, queue, ready_at, inbox, due_at, retry_at, poll_queue, poll_at)"
+                        + " select concat('m', n), concat('m', n), 'hub', 's', 'r', '', '', '', 'PENDING', 0, 1, ?, n, case when mod(n, 2) = 0 then ? else concat('r', n) end, case when n < 1500000 then 0 else n end, 0, ?, n"
+                        + million,
+                TextDigest.hex("hub", "PENDING"), TextDigest.hex("hub", "r"), TextDigest.hex("hub", "PENDING"));
         jdbc.execute("insert into PROCESSHUB_STATE select 'hub', concat('k', n), 1, 1, 1, 'state'" + million);
         jdbc.update(
                 "insert into PROCESSHUB_CHILD select 'hub', floor(n / 3690) - 271, concat('k', n), 'worker', null, ?, 1, 1, 1, 0"
@@ -144,20 +148,27 @@ TextDigest.hex("hub", "PENDING"), TextDigest.hex("hub", "r"), TextDigest.hex("hu
         operations.put("poll 700 due alarms", () -> entities.findOldestDue(Instant.ofEpochSecond(60), null, 5000));
         operations.put("page through a backlog", () -> entities.findOldestDue(Instant.ofEpochSecond(86_400),
                 new DueAlarm(Instant.ofEpochSecond(40_000), ChildKey.of("k")), 500));
-        TransactionalStore store = new JdbcTransactionalStore(database, TABLES, "hub", new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1), InstantSource.system()));
-assertThat(store.checkInstalled()).isTrue();
-operations.put("list the first page", () -> store.catalog().list(new EntityCatalog.Range("k", "", 100)));
-operations.put("list the last page", () -> store.catalog().list(new EntityCatalog.Range("k", "k1999899", 100)));
-operations.put("read an inbox", () -> store.messages().next(ChildKey.of("r"), 1_500_000, 20));
-operations.put("poll due messages", () -> store.messages().findDue(1_500_000, 500));
-operations.put("look up and purge keys", () -> { store.findKeys(List.of(new TransactionalStore.KeyId(ChildKey.of("k"), new UUID(1, 1)))); store.purgeExpired(); });
-StoredMessage message = new StoredMessage("new", "new", "s", new StoredMessage.Invocation("other", "", ""), null, "", 1, 0, StoredMessage.Status.PENDING, 0, null);
-operations.put("send and consume a message", () -> {
-store.messages().countDue(message.receiver(), 1, 1000);
-store.commit(List.of(TransactionalStore.Commit.of(List.of(new MessageChange.Send(message)))));
-assertThat(store.commit(List.of(TransactionalStore.Commit.of(List.of(new MessageChange.Consume(message)))))).isTrue();
-});
-operations.put("load a bucket", () -> registry.load(7));
+        TransactionalStore store = new JdbcTransactionalStore(database, TABLES, "hub",
+                new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1),
+                        InstantSource.system()));
+        assertThat(store.checkInstalled()).isTrue();
+        operations.put("list the first page", () -> store.catalog().list(new EntityCatalog.Range("k", "", 100)));
+        operations.put("list the last page", () -> store.catalog().list(new EntityCatalog.Range("k", "k1999899", 100)));
+        operations.put("read an inbox", () -> store.messages().next(ChildKey.of("r"), 1_500_000, 20));
+        operations.put("poll due messages", () -> store.messages().findDue(1_500_000, 500));
+        operations.put("look up and purge keys", () -> {
+            store.findKeys(List.of(new TransactionalStore.KeyId(ChildKey.of("k"), new UUID(1, 1))));
+            store.purgeExpired();
+        });
+        StoredMessage message = new StoredMessage("new", "new", "s", new StoredMessage.Invocation("other", "", ""),
+                null, "", 1, 0, StoredMessage.Status.PENDING, 0, null);
+        operations.put("send and consume a message", () -> {
+            store.messages().countDue(message.receiver(), 1, 1000);
+            store.commit(List.of(TransactionalStore.Commit.of(List.of(new MessageChange.Send(message)))));
+            assertThat(store.commit(List.of(TransactionalStore.Commit.of(List.of(new MessageChange.Consume(message))))))
+                .isTrue();
+        });
+        operations.put("load a bucket", () -> registry.load(7));
         for (int count : List.of(1, 20)) {
             List<ChildKey> keys = IntStream.range(0, count).mapToObj((i) -> ChildKey.of("k1" + i + "-new")).toList();
             operations.put("insert, read, save and delete " + count + " entities", () -> {

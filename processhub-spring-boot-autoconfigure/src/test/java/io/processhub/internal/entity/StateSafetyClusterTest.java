@@ -16,9 +16,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
@@ -203,6 +206,24 @@ class StateSafetyClusterTest {
         finally {
             SecurityContextHolder.clearContext();
         }
+    }
+
+    @Test
+    void keyOfAnUnsavedChangeSurvivesAMove() {
+        Tills.Till till = create("durable");
+        keyed().addUnsaved(5);
+        move().join();
+        keyed().addUnsaved(5);
+        assertThat(till.cents()).isEqualTo(5);
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void saveWithinATransactionWarnsOnce(CapturedOutput output) {
+        Tills.Till till = create("durable");
+        till.addInTransaction(1);
+        till.addInTransaction(1);
+        assertThat(output.getAll()).containsOnlyOnce("Replace Handover with a State");
     }
 
 }

@@ -18,13 +18,16 @@ import io.processhub.Concurrent;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.H2Databases;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.security.access.AccessDeniedException;
 import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** An application whose children keep their state in the way that a new user would. */
 @Configuration(proxyBeanMethods = false)
@@ -81,6 +84,8 @@ class Tills {
 
         void addUnsaved(long cents);
 
+        void addInTransaction(long cents);
+
         void wakeAt(Instant time);
 
         boolean hasAlarm();
@@ -122,6 +127,11 @@ class Tills {
 
         public synchronized void addUnsaved(long cents) {
             this.cents += cents;
+        }
+
+        public void addInTransaction(long cents) {
+            new TransactionTemplate(new JdbcTransactionManager(H2Databases.inMemory()))
+                .executeWithoutResult((_) -> add(cents));
         }
 
         public void wakeAt(Instant time) {

@@ -79,6 +79,8 @@ public class Accounts {
 
         long requiresNew(String script) throws Refused;
 
+        CompletableFuture<Long> next();
+
         CompletableFuture<Long> later(String before, String after) throws Refused;
 
     }
@@ -86,13 +88,15 @@ public class Accounts {
     public record Env(JdbcTemplate jdbc, PlatformTransactionManager manager, ObjectProvider<ProcessHubTemplate> hub) {
     }
 
-    public abstract static class Bean implements Account, AlarmListener {
+    public abstract static class Bean implements Account {
 
         private final @Nullable State<Entries> state;
 
         private final ChildContext<?> child;
 
         private final Env env;
+
+        private final CompletableFuture<Long> next = new CompletableFuture<>();
 
         Bean(@Nullable State<Entries> state, ChildContext<?> child, Env env) {
             this.state = state;
@@ -133,6 +137,11 @@ public class Accounts {
         public void transaction(Propagation propagation, Consumer<TransactionStatus> work) {
             new TransactionTemplate(this.env.manager(), new DefaultTransactionDefinition(propagation.value()))
                 .executeWithoutResult(work);
+        }
+
+        @Override
+        public CompletableFuture<Long> next() {
+            return this.next;
         }
 
         public void wakeAt(Instant time, Script script) {
@@ -176,7 +185,6 @@ public class Accounts {
             }, Thread::startVirtualThread);
         }
 
-        @Override
         public void onAlarm() throws Refused {
             plain(this.child.key().value());
         }
@@ -184,7 +192,7 @@ public class Accounts {
     }
 
     @HubProcess(value = "durable", idleTimeout = "1000h")
-    static class Durable extends Bean {
+    static class Durable extends Bean implements AlarmListener {
 
         Durable(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
@@ -193,7 +201,7 @@ public class Accounts {
     }
 
     @HubProcess(value = "memory", idleTimeout = "1000h", durable = false)
-    static class InMemory extends Bean {
+    static class InMemory extends Bean implements AlarmListener {
 
         InMemory(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
@@ -202,7 +210,7 @@ public class Accounts {
     }
 
     @HubProcess("ordinary")
-    static class Ordinary extends Bean {
+    static class Ordinary extends Bean implements AlarmListener {
 
         Ordinary(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
@@ -212,7 +220,7 @@ public class Accounts {
 
     @Concurrent
     @HubProcess(value = "parallel", idleTimeout = "1000h")
-    static class Parallel extends Bean {
+    static class Parallel extends Bean implements AlarmListener {
 
         Parallel(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
@@ -221,7 +229,7 @@ public class Accounts {
     }
 
     @HubProcess(value = "expiring", idleTimeout = "1m", retention = "10d")
-    static class Expiring extends Bean {
+    static class Expiring extends Bean implements AlarmListener {
 
         Expiring(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
@@ -230,7 +238,7 @@ public class Accounts {
     }
 
     @HubProcess(value = "expiring-memory", idleTimeout = "1m", retention = "10d", durable = false)
-    static class ExpiringInMemory extends Bean {
+    static class ExpiringInMemory extends Bean implements AlarmListener {
 
         ExpiringInMemory(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
@@ -239,7 +247,7 @@ public class Accounts {
     }
 
     @HubProcess(value = "serial", idleTimeout = "1000h", pipelined = false)
-    static class Serial extends Bean {
+    static class Serial extends Bean implements AlarmListener {
 
         Serial(State<Entries> state, ChildContext<Void> child, Env env) {
             super(state, child, env);
@@ -257,7 +265,7 @@ public class Accounts {
     }
 
     @HubProcess("running")
-    static class Running extends Bean implements ChildProcess<String> {
+    static class Running extends Bean implements AlarmListener, ChildProcess<String> {
 
         Running(State<Entries> state, ChildContext<String> child, Env env) {
             super(state, child, env);

@@ -81,6 +81,7 @@ abstract class MessageContract {
             throw new IllegalStateException("halfway");
         });
         assertThatThrownBy(() -> from.call().plain(failing)).hasMessageContaining("halfway");
+        assertThatThrownBy(() -> from.call().requiresNew(failing)).hasMessageContaining("halfway");
         assertThatThrownBy(() -> from.call().transactional(failing)).hasMessageContaining("halfway");
         from.call().plain(script((a) -> LongStream.range(0, 30).forEach((i) -> a.hub().send(deposit(i)))));
         from.move();
@@ -149,20 +150,19 @@ abstract class MessageContract {
             .anyMatch((message) -> message.error().contains("<b>"));
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = { true, false })
-    void businessExceptionIsCompensatedAtOnce(boolean afterUnrelatedCommit) {
-        this.hub.send(this.receiver.message((r) -> {
-            if (afterUnrelatedCommit) {
-                r.transaction(Propagation.REQUIRED, (_) -> r.amounts());
-            }
-            r.add(5);
-            throw new Refused();
-        }).onFailure(this.sender.message((a) -> {
-            assertThat(a.child().message().orElseThrow().failure()).contains("Refused");
-            a.add(5);
-        })));
-        this.sender.awaitState(5L);
+    @Test
+    void businessExceptionIsCompensatedAtOnceEvenAfterAnIndependentTransaction() {
+        this.hub.send(HubMessage
+            .toChild(Accounts.Account.class, this.receiver.id(), (account) -> account.transactional(script((r) -> {
+                r.transaction(Propagation.REQUIRES_NEW, (_) -> r.hub().send(this.sender.message((a) -> a.add(1))));
+                r.add(5);
+                throw new Refused();
+            })))
+            .onFailure(this.sender.message((a) -> {
+                assertThat(a.child().message().orElseThrow().failure()).contains("Refused");
+                a.add(5);
+            })));
+        this.sender.awaitState(1L, 5L);
         this.receiver.assertState();
         assertThat(stored(this.receiver)).containsExactly("COMPENSATED");
     }
@@ -263,6 +263,21 @@ abstract class MessageContract {
         assertThatThrownBy(() -> this.cluster.create("memory").call().plain(script((a) -> a.hub().send(deposit(1)))))
             .hasMessageContaining("processhub.durability.store");
         assertThat(stored(this.receiver)).isEmpty();
+    }
+
+    @Test
+    void methodThatFailsAfterItsOwnCommitIsNeitherRepeatedNorCompensated() {
+        Handle to = this.cluster.create("stateless");
+        for (long amount : List.of(1L, 2L)) {
+            this.hub.send(to.message((r) -> {
+                r.transaction(Propagation.REQUIRED, (_) -> r.insert(amount));
+                assertThat(amount).isEqualTo(2);
+            }).onFailure(deposit(-1)));
+        }
+        await().until(() -> stored(to).equals(List.of("DEAD")));
+        assertThat(to.rows()).containsExactly(1L, 2L);
+        drain(this.receiver);
+        this.receiver.assertState();
     }
 
 }

@@ -64,4 +64,15 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
         account.delete();
     }
 
+    @Test
+    void transactionMaySelectAnotherSchema() throws Refused {
+        AccountCluster.Handle account = this.cluster.create("durable");
+        account.keyed("k").transactional(script((a) -> {
+            a.jdbc().execute("set local search_path = tenant");
+            a.add(1);
+            a.hub().send(account.message((same) -> same.add(2)));
+        }));
+        account.awaitState(1L, 2L);
+    }
+
 }

@@ -334,4 +334,43 @@ abstract class TransactionContract {
         await().until(() -> this.cluster.jdbc().queryForList(rows).isEmpty());
     }
 
+    @Test
+    void valueCannotBeReusedAfterARollback() {
+        Handle account = this.cluster.create("durable");
+        assertThatThrownBy(() -> account.call().plain(script((a) -> {
+            List<Long> amounts = a.amounts();
+            a.transaction(Propagation.REQUIRED, (status) -> {
+                amounts.add(1L);
+                status.setRollbackOnly();
+            });
+            a.transaction(Propagation.REQUIRED, (_) -> {
+                amounts.add(2L);
+                a.insert(2);
+            });
+        }))).hasMessageContaining("Read the state again");
+        account.assertBooked();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void futureThatAnotherCallCompletesSharesThatCallsOutcome(boolean commits) {
+        Handle account = this.cluster.create("durable");
+        CompletableFuture<Long> waiting = account.call().next();
+        Throwable failure = catchThrowable(() -> account.call().plain(script((a) -> {
+            a.add(1);
+            a.next().complete(1L);
+            assertThat(commits).isTrue();
+        })));
+        assertThat(waiting.handle((_, ex) -> ex == null).join()).isEqualTo(failure == null).isEqualTo(commits);
+    }
+
+    @Test
+    void threadThatOnlyWritesHasNoConflicts() {
+        this.cluster.start("running", script((a) -> {
+            a.state().set(Accounts.Entries.NONE);
+            a.hub().client(Accounts.Account.class, a.child().key().value()).plain(script((same) -> same.add(1)));
+            a.state().set(new Accounts.Entries(List.of(2L)));
+        })).awaitState(2L);
+    }
+
 }

@@ -279,7 +279,7 @@ final class TransactionRun {
             }
             runInnerTransaction(call, transactional);
             if (transactional && outcome.equals("done")) {
-                call.setReply(bytes(outcome), true);
+                call.returned(bytes(outcome));
                 outcome = commitScope(call, List.of(entry + "+")) ? outcome : "failed";
             }
             else if (transactional) {
