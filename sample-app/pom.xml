@@ -51,7 +51,7 @@
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-loadbalancer</artifactId>
     </dependency>
-    <!-- For the optional result database (sample.database). -->
+    <!-- For the database of the monitors and incidents. -->
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jdbc</artifactId>
@@ -63,7 +63,6 @@
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
-      <scope>runtime</scope>
     </dependency>
 
     <!-- The fault suite may use PostgreSQL. -->

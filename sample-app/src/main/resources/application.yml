@@ -18,9 +18,15 @@ server:
   address: 127.0.0.1                # if server.port is not set, the sample uses the first free port from 8080
   shutdown: graceful
 
-# The main ProcessHub settings. Except for labels, migration and restart, these are the defaults, listed for illustration.
+sample:
+  escalate-after: 30s               # an open incident escalates after this time, again after twice this time, and so on
+  directory: ${user.home}/.processhub-sample/${spring.application.name}-${processhub.cluster.port}   # see LocalDatabase
+
+# The main ProcessHub settings. Except for durability, labels, migration and restart, these are the defaults, listed for illustration.
 processhub:
   hub-id: uptime-monitor
+  durability:                       # LocalDatabase adds "store: jdbc" if all members are on this machine
+    initialize-schema: always
   distribution:
     strategy: consistent-hashing    # assigns each monitor to a member; a join moves as few as possible
     consistent-hashing:
@@ -54,7 +60,7 @@ processhub:
     join:
       mode: auto                    # finds members on this machine; for other machines, use tcp or the discovery profile
     labels:
-      http: http://${server.address}:${server.port}   # the URL from which other members fetch results
+      http: http://${server.address}:${server.port}   # the address that /cluster shows
 
 management:
   endpoints:

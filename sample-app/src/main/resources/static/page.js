@@ -1,4 +1,4 @@
-/** Renders the monitors with their latest results, and handles adding, pausing and removing them. */
+/** Renders the monitors with their latest results and incidents, and handles adding, pausing and removing them. */
 
 const PAGE = 20;
 const POLL_INTERVAL = 2_000;
@@ -16,6 +16,8 @@ const rows = new Map();
 let after = "";
 let next;
 let timer;
+let stream;
+let watched = "";
 
 function showMessage(text, kind = "info") {
   added.textContent = text;
@@ -67,6 +69,13 @@ function create(id) {
   const remove = button(buttons, () => send(path, { method: "DELETE" }));
   remove.textContent = "Remove";
   remove.setAttribute("aria-label", `Remove ${id}`);
+  row.incident = part(item, "div", "incident");
+  row.incident.hidden = true;
+  row.incidentText = part(row.incident, "span");
+  Object.assign(part(row.incident, "a"), { href: `${path}/incident`, textContent: "History" });
+  row.acknowledge = button(row.incident, () => send(`${path}/incident/acknowledge`, { method: "POST" }));
+  row.acknowledge.textContent = "Acknowledge";
+  row.acknowledge.setAttribute("aria-label", `Acknowledge the incident of ${id}`);
   row.name.textContent = id;
   row.name.title = id;
   return row;
@@ -118,6 +127,27 @@ function fill(row, report) {
   row.pause.setAttribute("aria-label", `${row.pause.textContent} ${report.monitor.id}`);
 }
 
+function showIncident({ monitor, incident }) {
+  const row = rows.get(monitor);
+  if (row) {
+    const kind = incident?.status.toLowerCase() ?? "resolved";
+    row.incident.hidden = kind === "resolved";
+    row.incident.dataset.kind = kind;
+    row.incidentText.textContent = incident ? `Incident ${kind} · ${incident.cause} · escalations: ${incident.escalations}` : "";
+    row.acknowledge.hidden = kind !== "open";
+  }
+}
+
+/** Follow the incidents of the monitors on this page. The server sends their current states, and then each change. */
+function watchIncidents(ids) {
+  if (watched !== ids.join("\n")) {
+    watched = ids.join("\n");
+    stream?.close();
+    stream = watched ? new EventSource(`incidents/events?limit=${PAGE}&after=${encodeURIComponent(after)}`) : undefined;
+    stream?.addEventListener("message", (event) => showIncident(JSON.parse(event.data)));
+  }
+}
+
 function show(page) {
   const shown = new Set(page.monitors.map((report) => report.monitor.id));
   rows.forEach((row, id) => {
@@ -137,6 +167,7 @@ function show(page) {
       list.insertBefore(row.item, list.children[i] ?? null);
     }
   });
+  watchIncidents([...shown]);
   next = page.next;
   document.getElementById("no-monitors").hidden = shown.size > 0 || after !== "";
   document.getElementById("pages").hidden = !next && after === "";
@@ -147,7 +178,9 @@ function show(page) {
 /** Load the current page of monitors, and keep polling while the browser tab is visible. */
 async function load() {
   clearTimeout(timer);
-  if (!document.hidden) {
+  if (document.hidden) {
+    watchIncidents([]);
+  } else {
     const requested = after;
     try {
       const response = await fetch(`monitors?with=results&limit=${PAGE}&after=${encodeURIComponent(requested)}`,
@@ -157,6 +190,7 @@ async function load() {
         show(await response.json());
       }
     } catch {
+      watchIncidents([]);
       status.textContent = "Connection lost. The monitors below may be out of date.";
     }
   }

@@ -18,6 +18,7 @@ public class SampleApplication {
     public static void main(String[] args) {
         SpringApplication application = new SpringApplication(SampleApplication.class);
         application.addInitializers(new FreePort());
+        application.addInitializers(LocalDatabase::useByDefault);
         application.run(args);
     }
 

@@ -24,9 +24,13 @@ import org.springframework.format.datetime.standard.DurationFormatterUtils;
  * The results are the child's state. They are handed over when the monitor moves and
  * checkpointed periodically, so a crash loses only the last few seconds. A standby
  * replica runs no checks until it is promoted.
+ * <p>
+ * Losing a few results is harmless, so a monitor uses {@link Handover} and needs no
+ * commit for each check. Incidents must not be lost, and use a
+ * {@link io.processhub.State}.
  */
 @HubProcess(UptimeMonitor.TYPE)
-public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<History>, RoleAware, Pausable {
+public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover<History>, RoleAware, MonitorApi {
 
     static final String TYPE = "uptime-monitor";
 
@@ -34,7 +38,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     private final Probe probe;
 
-    private final RunningMonitors running;
+    private final ResultRecorder recorder;
 
     private final long checkpointInterval;
 
@@ -50,6 +54,12 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     private boolean stopped;
 
+    /**
+     * What this instance last reported to its incident, or {@code null} if the next
+     * result must be reported.
+     */
+    private volatile @Nullable Boolean reportedUp;
+
     /** Sequence number of the most recently scheduled check. */
     private int latest;
 
@@ -59,14 +69,14 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     /**
      * The context that was passed to {@link #run}. It is always set when a
-     * {@link Pausable} method is called, because the hub holds calls back until the child
-     * runs.
+     * {@link MonitorApi} method is called, because the hub holds calls back until the
+     * child runs.
      */
     private volatile @Nullable ChildContext<Args> context;
 
-    UptimeMonitor(Probe probe, RunningMonitors running, SampleProperties properties) {
+    UptimeMonitor(Probe probe, ResultRecorder recorder, SampleProperties properties) {
         this.probe = probe;
-        this.running = running;
+        this.recorder = recorder;
         this.checkpointInterval = properties.checkpointInterval().toNanos();
         this.mergeResults = properties.mergeResults();
     }
@@ -86,7 +96,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
             }
         }
         finally {
-            end(child);
+            end();
         }
     }
 
@@ -99,7 +109,6 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
             this.stopped = false;
             this.calling = null;
         }
-        this.running.add(child.key(), this);
         scheduleCall(this.probe.initialDelay(child.args().interval()));
     }
 
@@ -107,8 +116,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
      * Stop the check in progress and wait for it, so that it cannot overlap with a check
      * on the monitor's next member.
      */
-    private void end(ChildContext<Args> child) throws InterruptedException {
-        this.running.remove(child.key(), this);
+    private void end() throws InterruptedException {
         Thread last;
         synchronized (this) {
             this.stopped = true;
@@ -184,7 +192,11 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
         turn.end();
         if (result != null) {
             change((known) -> known.with(result));
-            this.running.store(child, result);
+            this.recorder.store(child, result);
+            if (!Objects.equals(this.reportedUp, result.isUp())) {
+                this.reportedUp = result.isUp();
+                this.recorder.report(child.key().value(), result, history(), () -> this.reportedUp = null);
+            }
         }
     }
 
@@ -194,6 +206,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
      */
     @Override
     public void onRole(Role role) {
+        this.reportedUp = null;
         ChildContext<Args> child = this.context;
         if (child != null) {
             rescheduleCall(this.probe.initialDelay(child.args().interval()));
@@ -208,6 +221,11 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
     @Override
     public void resume() {
         pause(false);
+    }
+
+    @Override
+    public History history() {
+        return exportState();
     }
 
     private void pause(boolean on) {
@@ -271,7 +289,7 @@ public class UptimeMonitor implements ChildProcess<UptimeMonitor.Args>, Handover
 
     }
 
-    /** Return whether a child is a monitor, as opposed to the child of a schedule. */
+    /** Return whether a child is a monitor, as opposed to an incident or a schedule. */
     public static boolean isMonitor(ChildRecord child) {
         return child.spec().type().equals(TYPE);
     }

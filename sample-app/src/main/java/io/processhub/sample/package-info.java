@@ -5,7 +5,8 @@
  * Start with {@link UptimeMonitor}, the child type, and {@link SampleApplication}, which
  * starts a member. The {@code sample.api} package contains the REST API, {@code
  * sample.input} parses request bodies, and {@code sample.cluster} lists the members. This
- * package does not depend on any of them.
+ * package does not depend on any of them. Monitors report to the entities in
+ * {@code sample.incident}.
  */
 @NullMarked
 package io.processhub.sample;

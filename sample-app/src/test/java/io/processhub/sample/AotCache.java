@@ -77,7 +77,8 @@ final class AotCache {
         Path log = FOLDER.resolve("start.log");
         List<String> command = new ArrayList<>(SampleJvm.java());
         command.addAll(List.of("-XX:AOTCacheOutput=" + cache, "-Dspring.context.exit=onRefresh", "-cp", classPath,
-                Tethered.class.getName(), "--server.port=0", "--processhub.cluster.port=" + FreePorts.first(10)));
+                Tethered.class.getName(), "--server.port=0", "--sample.directory=" + FOLDER.resolve("data"),
+                "--processhub.cluster.port=" + FreePorts.first(10)));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
         assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("training run has exited; log:%n%s", Files.readString(log))
             .isTrue();

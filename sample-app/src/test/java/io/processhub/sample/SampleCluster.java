@@ -72,6 +72,10 @@ final class SampleCluster implements AutoCloseable {
                 "--processhub.cluster.port=" + this.port, "--server.port=" + httpPort, "--sample.demo=false",
                 "--logging.level.com.hazelcast=info", "--logging.level.com.hazelcast.internal.partition=info"));
         arguments.addAll(this.options);
+        // Most scenarios test what the cluster's memory preserves without a database.
+        if (this.options.stream().noneMatch((option) -> option.matches("--sample\\.(database|directory)=.*"))) {
+            arguments.add("--processhub.durability.store=none");
+        }
         return arguments;
     }
 

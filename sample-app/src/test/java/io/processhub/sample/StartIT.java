@@ -11,6 +11,7 @@ import java.util.List;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -25,9 +26,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 class StartIT {
 
     @Test
-    void jarStartedTwiceJoinsMonitorsItselfAndSurvivesAKill() throws Exception {
+    void jarStartedTwiceJoinsMonitorsItselfAndSurvivesAKill(@TempDir Path data) throws Exception {
         int port = FreePorts.first(10);
-        List<String> apart = List.of("--spring.application.name=jar-" + port, "--processhub.cluster.port=" + port);
+        List<String> apart = List.of("--spring.application.name=jar-" + port, "--processhub.cluster.port=" + port,
+                "--sample.directory=" + data);
         try (SampleJvm first = SampleJvm.startJar("jar-0", apart);
                 SampleJvm second = SampleJvm.startJar("jar-1", apart)) {
             List<Api> members = List.of(first.api(), second.api());
@@ -53,6 +55,8 @@ class StartIT {
             }));
             assertThat(survivor.get("/monitors/demo-ok").body().at("/monitor/epoch").asLong())
                 .isGreaterThan(before.path("epoch").asLong());
+            await().untilAsserted(() -> assertThat(survivor.get("/monitors/demo-down/incident").text()).contains("OPEN")
+                .containsOnlyOnce("opened"));
         }
     }
 
@@ -113,7 +117,8 @@ class StartIT {
     }
 
     private static String failing(String name, String... arguments) throws IOException, InterruptedException {
-        List<String> all = new ArrayList<>(List.of("--spring.application.name=" + name, "--server.port=0"));
+        List<String> all = new ArrayList<>(
+                List.of("--spring.application.name=" + name, "--server.port=0", "--processhub.durability.store=none"));
         all.addAll(List.of(arguments));
         try (SampleJvm member = SampleJvm.start(name, all)) {
             assertThat(member.exitCode()).isNotZero();

@@ -42,9 +42,9 @@ class UptimeMonitorTest {
 
     private UptimeMonitor bean() {
         Probe probe = new Probe(this.client, this.limit, new StandardEnvironment(), PROPERTIES);
-        RunningMonitors running = new RunningMonitors(
-                new StaticListableBeanFactory().getBeanProvider(FencedResults.class));
-        return new UptimeMonitor(probe, running, PROPERTIES);
+        ResultRecorder recorder = new ResultRecorder(
+                new StaticListableBeanFactory().getBeanProvider(FencedResults.class), null);
+        return new UptimeMonitor(probe, recorder, PROPERTIES);
     }
 
     private ChildTestKit monitor(UptimeMonitor bean) {

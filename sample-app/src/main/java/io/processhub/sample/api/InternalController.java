@@ -5,14 +5,16 @@ import java.util.Map;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.sample.History;
-import io.processhub.sample.RunningMonitors;
 
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Endpoints for requests between members. Not intended for other clients. */
+/**
+ * Endpoints for requests between members. Only members of earlier versions fetch results
+ * here.
+ */
 @RestController
 final class InternalController {
 
@@ -20,12 +22,12 @@ final class InternalController {
 
     static final String SELF = "/internal/member";
 
-    private final RunningMonitors running;
+    private final MonitorResults results;
 
     private final ProcessHubTemplate hub;
 
-    InternalController(RunningMonitors running, ProcessHubTemplate hub) {
-        this.running = running;
+    InternalController(MonitorResults results, ProcessHubTemplate hub) {
+        this.results = results;
         this.hub = hub;
     }
 
@@ -44,7 +46,7 @@ final class InternalController {
 
     @PostMapping(RESULTS)
     Map<String, History> results(@RequestBody List<String> monitors) {
-        return this.running.histories(monitors);
+        return this.results.of(monitors.stream().flatMap((id) -> this.hub.find(id).stream()).toList());
     }
 
 }

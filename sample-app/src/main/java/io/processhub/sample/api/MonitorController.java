@@ -104,7 +104,7 @@ final class MonitorController {
         return this.monitors.reports(tag, after, requireLimit(limit));
     }
 
-    private static int requireLimit(int limit) {
+    static int requireLimit(int limit) {
         if (limit < 1 || limit > MAX_PAGE_SIZE) {
             throw new InvalidInputException("limit: " + limit + " (expected: from 1 to " + MAX_PAGE_SIZE + ")");
         }

@@ -1,6 +1,7 @@
 package io.processhub.sample.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.processhub.ChildCallException;
@@ -24,8 +24,9 @@ import io.processhub.StartOptions;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.sample.History;
-import io.processhub.sample.Pausable;
+import io.processhub.sample.MonitorApi;
 import io.processhub.sample.UptimeMonitor;
+import io.processhub.sample.incident.Incidents;
 import io.processhub.sample.input.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
@@ -49,13 +50,14 @@ final class Monitors {
      */
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
-
     private final ProcessHubTemplate hub;
 
     private final MonitorResults results;
 
-    Monitors(ProcessHubTemplate hub, MonitorResults results) {
+    private final @Nullable Incidents incidents;
+
+    Monitors(ProcessHubTemplate hub, MonitorResults results, @Nullable Incidents incidents) {
+        this.incidents = incidents;
         this.hub = hub;
         this.results = results;
     }
@@ -84,6 +86,9 @@ final class Monitors {
         if (!result.isOk()) {
             throw Problems.of(result.errors().getFirst());
         }
+        if (this.incidents != null) {
+            this.incidents.report(id, Instant.now(), null);
+        }
     }
 
     MonitorPage page(@Nullable String tag, String after, int limit) {
@@ -91,32 +96,30 @@ final class Monitors {
     }
 
     private Stream<ChildRecord> list(@Nullable String tag, String after, int limit) {
-        // Read one more, because the page may include the child of the summary schedule.
-        Stream<ChildRecord> rows = (tag == null) ? this.hub.children(Scope.GLOBAL, after, limit + 1).stream()
+        // Read further pages as needed, because incidents and schedules are children too.
+        Stream<ChildRecord> rows = (tag == null)
+                ? Stream
+                    .iterate(this.hub.children(Scope.GLOBAL, after, limit), (page) -> !page.isEmpty(),
+                            (page) -> this.hub.children(Scope.GLOBAL, page.getLast().key().value(), limit))
+                    .flatMap(List::stream)
                 : this.hub.withTag(tag).stream().filter((row) -> row.key().value().compareTo(after) > 0);
         return rows.filter(UptimeMonitor::isMonitor).limit(limit);
     }
 
-    /**
-     * Return a monitor's report. Retries briefly, because the hub acknowledges a start
-     * just before the monitor runs.
-     */
     MonitorReport report(String id) {
-        long end = System.nanoTime() + REPORT_TIMEOUT.toNanos();
-        while (true) {
-            ChildRecord row = this.hub.find(checked(id))
-                .filter(UptimeMonitor::isMonitor)
-                .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));
-            History found = this.results.of(List.of(row)).get(id);
-            if (found != null || !runs(row)) {
-                return MonitorReport.of(MonitorRow.of(row), found);
-            }
-            if (System.nanoTime() - end > 0) {
-                throw Problems.unavailable("Monitor '" + id + "' runs on " + MonitorRow.of(row).member()
-                        + ", but that member is not responding or the monitor is moving. Try again.");
-            }
-            LockSupport.parkNanos(REPORT_TIMEOUT.toNanos() / 40);
+        ChildRecord row = require(id);
+        History found = this.results.of(List.of(row)).get(id);
+        if (found == null && runs(row) && !row.isPaused()) {
+            throw Problems.unavailable("Monitor '" + id + "' runs on " + MonitorRow.of(row).member()
+                    + ", but that member is not responding or the monitor is moving. Try again.");
         }
+        return MonitorReport.of(MonitorRow.of(row), found);
+    }
+
+    private ChildRecord require(String id) {
+        return this.hub.find(checked(id))
+            .filter(UptimeMonitor::isMonitor)
+            .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));
     }
 
     private static boolean runs(ChildRecord row) {
@@ -135,9 +138,7 @@ final class Monitors {
 
     /** Pause or resume a monitor, wherever it runs. */
     void pause(String id, boolean on) {
-        ChildRecord row = this.hub.find(checked(id))
-            .filter(UptimeMonitor::isMonitor)
-            .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' does not exist"));
+        ChildRecord row = require(id);
         if (row.isPaused()) {
             // An operator has paused the whole child, which therefore accepts no calls.
             if (on) {
@@ -147,7 +148,7 @@ final class Monitors {
                 throw Problems.of(error);
             });
         }
-        Pausable monitor = this.hub.client(Pausable.class, id);
+        MonitorApi monitor = this.hub.client(MonitorApi.class, id);
         try {
             if (on) {
                 monitor.pause();

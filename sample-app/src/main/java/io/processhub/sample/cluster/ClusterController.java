@@ -12,7 +12,6 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Quorum;
 import io.processhub.sample.UptimeMonitor;
-import io.processhub.sample.api.MonitorResults;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.web.bind.annotation.GetMapping;
@@ -73,9 +72,8 @@ final class ClusterController {
     }
 
     private MemberView view(Member member, Map<MemberId, Long> counts) {
-        return new MemberView(member.id().value(), member.name(), member.status().name(),
-                member.labels().get(MonitorResults.HTTP), counts.getOrDefault(member.id(), 0L),
-                member.id().equals(this.hub.localMember().id()));
+        return new MemberView(member.id().value(), member.name(), member.status().name(), member.labels().get("http"),
+                counts.getOrDefault(member.id(), 0L), member.id().equals(this.hub.localMember().id()));
     }
 
 }

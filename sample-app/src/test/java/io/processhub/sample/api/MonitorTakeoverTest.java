@@ -6,14 +6,11 @@ import java.util.List;
 
 import io.processhub.ChildSpec;
 import io.processhub.sample.CallResult;
-import io.processhub.sample.History;
-import io.processhub.sample.RunningMonitors;
 import io.processhub.sample.SampleApplication;
 import io.processhub.sample.Target;
 import io.processhub.sample.UptimeMonitor;
 import io.processhub.sample.UptimeMonitor.Args;
 import io.processhub.test.ClusterTestKit;
-import io.processhub.test.FreePorts;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,13 +43,12 @@ class MonitorTakeoverTest {
 
     @Test
     void reportWaitsForStartingMonitorInsteadOfReturningEmptyResults() throws IOException {
-        int port = FreePorts.first(1);
         try (Target target = new Target();
                 ClusterTestKit cluster = ClusterTestKit.of(SampleApplication.class)
                     .properties("sample.demo=false")
                     .start(1)) {
             Monitors monitors = cluster.members().getFirst().bean(Monitors.class);
-            cluster.join("server.port=" + port, "processhub.cluster.labels.http=http://127.0.0.1:" + port);
+            TestMember second = cluster.join();
             for (int i = 0; i < 100; i++) {
                 monitors
                     .start(List.of(ChildSpec.of("site-" + i, UptimeMonitor.class,
@@ -60,19 +56,16 @@ class MonitorTakeoverTest {
                     .orThrow();
                 assertThat(monitors.report("site-" + i).answered()).isTrue();
             }
-            // This member advertises an HTTP port on which nothing is listening.
-            cluster.join("processhub.cluster.labels.http=http://127.0.0.1:" + FreePorts.first(1));
+            second.hub().pause("site-0").join().orThrow();
             await().untilAsserted(
                     () -> assertThat(monitors.reports(null, "", 100).monitors()).extracting(MonitorReport::answered)
-                        .contains(true, false));
+                        .hasSize(100)
+                        .containsOnlyOnce(false));
         }
     }
 
     private static List<CallResult> results(TestMember member) {
-        return member.bean(RunningMonitors.class)
-            .histories(List.of("site"))
-            .getOrDefault("site", History.NONE)
-            .results();
+        return member.bean(Monitors.class).report("site").results();
     }
 
 }

@@ -1,7 +1,7 @@
 package io.processhub.sample;
 
 /** Operations that any member can call on a monitor, wherever the monitor runs. */
-public interface Pausable {
+public interface MonitorApi {
 
     /**
      * Suspend checks until {@link #resume()} is called, even across a move or a crash.
@@ -10,5 +10,8 @@ public interface Pausable {
 
     /** Resume checks, starting with an immediate one. */
     void resume();
+
+    /** Return the current results, which may be newer than the last checkpoint. */
+    History history();
 
 }

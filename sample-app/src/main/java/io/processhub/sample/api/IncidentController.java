@@ -1,0 +1,103 @@
+package io.processhub.sample.api;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.processhub.StateWatch;
+import io.processhub.sample.incident.Incident;
+import io.processhub.sample.incident.IncidentHistory;
+import io.processhub.sample.incident.Incidents;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
+
+/** REST API for the incidents of monitors. */
+@RestController
+final class IncidentController {
+
+    /** Ends the streams of clients that have left unnoticed. A browser reconnects. */
+    private static final Duration STREAM_TIMEOUT = Duration.ofMinutes(5);
+
+    private final Monitors monitors;
+
+    private final @Nullable Incidents incidents;
+
+    private final Set<SseEmitter> streams = ConcurrentHashMap.newKeySet();
+
+    record Report(Incident incident, List<IncidentHistory.Entry> history) {
+    }
+
+    record Update(String monitor, @Nullable Incident incident) {
+    }
+
+    IncidentController(Monitors monitors, @Nullable Incidents incidents) {
+        this.monitors = monitors;
+        this.incidents = incidents;
+    }
+
+    @GetMapping("/monitors/{id}/incident")
+    Report incident(@PathVariable String id) {
+        return new Report(
+                incidents().find(Monitors.checked(id))
+                    .orElseThrow(() -> Problems.notFound("Monitor '" + id + "' has had no incident")),
+                incidents().history(id));
+    }
+
+    @PostMapping("/monitors/{id}/incident/acknowledge")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void acknowledge(@PathVariable String id) {
+        if (!incidents().acknowledge(Monitors.checked(id))) {
+            throw Problems.notFound("Monitor '" + id + "' has no incident in progress");
+        }
+    }
+
+    /**
+     * Stream the incidents of one page of monitors. They share a stream, because browsers
+     * allow few connections.
+     */
+    @GetMapping("/incidents/events")
+    ResponseEntity<SseEmitter> events(@RequestParam(defaultValue = "") String after,
+            @RequestParam(defaultValue = "100") int limit) {
+        if (this.incidents == null) {
+            // This status tells a browser not to reconnect.
+            return ResponseEntity.noContent().build();
+        }
+        SseEmitter stream = new SseEmitter(STREAM_TIMEOUT.toMillis());
+        for (MonitorRow monitor : this.monitors.page(null, after, MonitorController.requireLimit(limit)).monitors()) {
+            StateWatch watch = incidents().watch(monitor.id(),
+                    (incident) -> stream.send(new Update(monitor.id(), incident.orElse(null))));
+            stream.onCompletion(watch::close);
+        }
+        this.streams.add(stream);
+        stream.onCompletion(() -> this.streams.remove(stream));
+        stream.onTimeout(stream::complete);
+        return ResponseEntity.ok(stream);
+    }
+
+    /** End the streams, because a graceful shutdown would wait for them. */
+    @EventListener(ContextClosedEvent.class)
+    void endStreams() {
+        this.streams.forEach(SseEmitter::complete);
+    }
+
+    private Incidents incidents() {
+        if (this.incidents == null) {
+            throw Problems
+                .notFound("Incidents need a database. Start all members with --processhub.durability.store=jdbc.");
+        }
+        return this.incidents;
+    }
+
+}

@@ -1,0 +1,62 @@
+package io.processhub.sample.incident;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.StateWatch;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.stereotype.Service;
+
+/** Gives access to the incident of each monitor, from any member. */
+@Service
+@ConditionalOnProperty(name = "processhub.durability.store", havingValue = "jdbc")
+public final class Incidents {
+
+    private static final int MAX_ID_LENGTH = ChildKey.MAX_LENGTH - "@entity/incident/".length();
+
+    private final ProcessHubTemplate hub;
+
+    private final IncidentHistory history;
+
+    Incidents(ProcessHubTemplate hub, IncidentHistory history) {
+        this.hub = hub;
+        this.history = history;
+    }
+
+    /** Send the result of a check as a message, without waiting for the entity. */
+    public void report(String monitor, Instant checkedAt, @Nullable String failure) {
+        this.hub.send(IncidentApi.class, idOf(monitor), (incident) -> incident.report(checkedAt, failure));
+    }
+
+    public boolean acknowledge(String monitor) {
+        return this.hub.entity(IncidentApi.class, idOf(monitor)).acknowledge();
+    }
+
+    /** Read the incident without activating its entity. */
+    public Optional<Incident> find(String monitor) {
+        return this.hub.entities(IncidentApi.class, Incident.class).find(idOf(monitor));
+    }
+
+    public StateWatch watch(String monitor, StateWatch.Listener<Incident> listener) {
+        return this.hub.entities(IncidentApi.class, Incident.class).watch(idOf(monitor), listener);
+    }
+
+    /** Return the latest events, newest first. */
+    public List<IncidentHistory.Entry> history(String monitor) {
+        return this.history.latest(idOf(monitor));
+    }
+
+    /** The longest monitor IDs do not fit into an entity ID. */
+    private static String idOf(String monitor) {
+        return (monitor.length() <= MAX_ID_LENGTH) ? monitor
+                : UUID.nameUUIDFromBytes(monitor.getBytes(StandardCharsets.UTF_8)).toString();
+    }
+
+}
