@@ -109,7 +109,7 @@ export const deleteEntity = (context, { type, id }) => confirmed(context, "Delet
 
 /** The state stays text, because parsing it would round large numbers. After a rejection, the editor reopens with the user's text. */
 export const replaceState = (context, { type, id, json, revision }) => offer(context, "Edit state", `of ${id}`, async () => {
-  const editor = h("textarea", { id: "new-state", rows: 14, spellcheck: "false", model: json });
+  const editor = h("textarea", { id: "new-state", rows: 10, spellcheck: "false", model: json });
   let problem = "";
   while (await ask(`Replace the state of ${id}?`, "The new state is validated, and is stored only if the entity has not changed since you opened this editor.",
     "Replace", problem, h("label", {}, "State as JSON", editor))) {

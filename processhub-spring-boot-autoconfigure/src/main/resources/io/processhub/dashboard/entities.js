@@ -13,7 +13,7 @@ const status = ({ unreadable, active }) => (unreadable ? pill("Unreadable", "bad
 
 const rows = (found) => table([
   ["ID", ({ type, id, unreadable, lastError }) => [h("a", { class: "id", href: href("entity", { type, id }), title: id }, id),
-    (unreadable ?? lastError) && h("code", { class: "error" }, errorText(unreadable ?? lastError))], "lead wide"],
+    unreadable ? h("code", { class: "error" }, errorText(unreadable)) : lastError && h("small", {}, "Has an error on record")], "lead wide"],
   ["State", status],
   ["Version", ({ version }) => version],
   ["Size", ({ bytes }) => count(bytes, "byte")],
@@ -45,7 +45,6 @@ export const entities = {
 
 const details = (found) => [
   errorNotice("The stored state cannot be read", found.unreadable, "unreadable"),
-  errorNotice("Last error", found.lastError),
   h("div", { key: "columns", class: "columns even" },
     card("stored-state", "Stored state", null, found.status === "SHOWN" ? code(found.json, "Stored state") : empty(WITHHELD[found.status]),
       !found.revision && h("p", { class: "note" }, "A state that is hidden or partly masked cannot be replaced.")),
@@ -57,6 +56,8 @@ const details = (found) => [
       ["Alarm", found.alarm ? fullTime(found.alarm) : "None"],
       ["Instance", found.active ? childLink(`@entity/${found.type}/${found.id}`) : "None"],
     ]))),
+  found.lastError && card("last-error", "Last error", null, code(errorText(found.lastError), "Last error"),
+    h("p", { class: "note" }, "An error remains on record after its cause has been fixed.")),
 ];
 
 export const entity = {

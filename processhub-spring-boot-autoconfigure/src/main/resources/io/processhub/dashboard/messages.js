@@ -13,7 +13,7 @@ const args = (message) => (message.argsStatus === "SHOWN" ? code(message.args, `
 
 const rows = (context, found) => table([
   ["Message", ({ id, receiver, method, sender, error }) => [childLink(receiver), h("code", {}, method), h("small", { title: `Sent by ${sender}` }, id),
-    error && h("code", { class: "error", title: errorText(error) }, errorText(error))], "lead wide"],
+    error && h("code", { class: "error" }, errorText(error))], "lead wide"],
   ["Arguments", args, "lead"],
   ["Due", ({ dueAt }) => relativeTime(dueAt)],
   ["Failed attempts", ({ attempts }) => attempts],

@@ -94,6 +94,7 @@ class DashboardRepairTest {
         page.activate(HTML);
         page.awaitText("#unreadable", "[remark]");
         assertThat(page.text("h1")).isEqualTo(HTML);
+        page.awaitText("#last-error", "[remark]");
         inspect(page, "unreadable");
         page.activate("Edit state of " + HTML);
         rename(page, "remark", "nose");

@@ -3,7 +3,6 @@ package io.processhub.internal.actuate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -81,11 +80,11 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
         ChildKey key = entity.key();
         byte[] state = entity.state();
         SanitizedJson shown = SanitizedJson.of("state", state, values);
-        Optional<Claim> claim = hub.hub().registry().find(key).flatMap(ChildRecord::active);
-        return new EntityView(EntityKeys.type(key), EntityKeys.id(key), claim.isPresent(),
+        Claim claim = hub.hub().registry().find(key).flatMap(ChildRecord::active).orElse(null);
+        return new EntityView(EntityKeys.type(key), EntityKeys.id(key), claim != null,
                 (state != null) ? version(state) : null, entity.alarm(),
                 (entity.writtenAt() > 0) ? Instant.ofEpochMilli(entity.writtenAt()) : null,
-                shown.error(claim.map(Claim::error).orElse(entity.lastError()), values),
+                shown.error((claim != null && claim.error() != null) ? claim.error() : entity.lastError(), values),
                 (state != null) ? shown.error(readFailure(hub, key, state), values) : null,
                 (state != null) ? state.length : 0, shown.status(), withState ? shown.text() : null,
                 (withState && !shown.restricted()) ? EntityMaintenance.revisionOf(state) : null);
