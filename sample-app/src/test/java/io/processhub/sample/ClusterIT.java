@@ -105,7 +105,7 @@ class ClusterIT {
             .allSatisfy((id) -> assertThat(asked.api().get("/monitors/" + id).list("results")).isNotEmpty());
         String id = scenario.target.calls().calledBy(owner.id()).iterator().next();
         owner.jvm().pause();
-        problem(asked.api().get("/monitors/" + id), 503, "monitor '" + id + "' runs on " + owner.id());
+        problem(asked.api().get("/monitors/" + id), 503, "Monitor '" + id + "' runs on " + owner.id());
     }
 
     private static Callable<Api.Response> starting(Scenario scenario, Node node) {
