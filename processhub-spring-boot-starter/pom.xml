@@ -78,6 +78,16 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
       <scope>test</scope>
@@ -103,4 +113,39 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The tests share the library's fixtures for database servers and member JVMs. A test jar would be published, and would
+           also bring the library's test configuration. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>tests</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../processhub-spring-boot-autoconfigure/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>io/processhub/starter/**/*.java</include>
+                <include>io/processhub/shop/**/*.java</include>
+                <include>io/processhub/support/CommandServer.java</include>
+                <include>io/processhub/support/DatabaseProcess.java</include>
+                <include>io/processhub/support/JvmCluster.java</include>
+                <include>io/processhub/support/MySqlServer.java</include>
+                <include>io/processhub/support/PostgresServer.java</include>
+                <include>io/processhub/support/TestApplications.java</include>
+                <include>io/processhub/support/TestCluster.java</include>
+                <include>io/processhub/support/TestJvm.java</include>
+                <include>io/processhub/test/NetworkSwitch.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -34,7 +34,7 @@ public final class MySqlServer implements AutoCloseable {
 
     private final int port;
 
-    private final DatabaseProcess server;
+    private DatabaseProcess server;
 
     /** Start the server, or skip the test with a message if MySQL is not installed. */
     public static MySqlServer startOrSkip() {
@@ -47,6 +47,21 @@ public final class MySqlServer implements AutoCloseable {
             this.directory = Files.createTempDirectory("processhub-mysql");
             this.port = DatabaseProcess.freePort();
             DatabaseProcess.run(command("--initialize-insecure"));
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+        restart();
+    }
+
+    /** Kill the server to simulate a crash. */
+    public void kill() {
+        this.server.kill();
+    }
+
+    /** Start the server with the same data and port. */
+    public void restart() {
+        try {
             this.server = new DatabaseProcess("KILL",
                     command("--bind-address=127.0.0.1", "--port=" + this.port,
                             "--socket=" + this.directory.resolve("socket"), "--mysqlx=off"),
@@ -57,13 +72,13 @@ public final class MySqlServer implements AutoCloseable {
         }
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url(""), "root", ""));
         await().atMost(TestApplications.LONG).ignoreExceptions().until(() -> jdbc.queryForList("select 1").size() == 1);
-        jdbc.execute("create database hub");
+        jdbc.execute("create database if not exists hub");
     }
 
     private List<String> command(String... arguments) {
         return Stream.concat(Stream.of(PROGRAM.toString(), "--no-defaults", "--user=" + System.getProperty("user.name"),
                 "--datadir=" + this.directory.resolve("data"), "--skip-log-bin", "--performance-schema=off",
-                "--innodb-flush-log-at-trx-commit=0", "--innodb-flush-method=nosync", "--innodb-doublewrite=off",
+                "--innodb-flush-log-at-trx-commit=2", "--innodb-flush-method=nosync", "--innodb-doublewrite=off",
                 "--innodb-redo-log-capacity=32M"), Stream.of(arguments))
             .toList();
     }

@@ -30,6 +30,20 @@ public final class TestJvm {
      */
     static ProcessBuilder builder(Class<?> main, List<String> options, List<Path> classPath, Path log,
             List<String> arguments) {
+        return withClassPath(main, options,
+                Stream.concat(classPath.stream().map(Path::toString), classPath().stream()).toList(), log, arguments);
+    }
+
+    public static List<String> classPath() {
+        // No member JVM uses Kotlin, and loading it would delay the first call by
+        // seconds.
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter((entry) -> !new File(entry).getName().contains("kotlin"))
+            .toList();
+    }
+
+    static ProcessBuilder withClassPath(Class<?> main, List<String> options, List<String> path, Path log,
+            List<String> arguments) {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms256m",
                         "-XX:MetaspaceSize=256m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
@@ -40,12 +54,6 @@ public final class TestJvm {
             command.add("-Dprocesshub.long=" + System.getProperty("processhub.long"));
         }
         command.addAll(options);
-        List<String> path = new ArrayList<>(classPath.stream().map(Path::toString).toList());
-        // No member JVM uses Kotlin, and loading it would delay the first call by
-        // seconds.
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter((entry) -> !new File(entry).getName().contains("kotlin"))
-            .forEach(path::add);
         command.addAll(List.of("-cp", String.join(File.pathSeparator, path), main.getName()));
         command.addAll(arguments);
         return new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());

@@ -1,8 +1,13 @@
 package io.processhub.test;
 
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.internal.hazelcast.HazelcastMember;
 
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.util.ReflectionTestUtils;
@@ -17,7 +22,27 @@ public final class NetworkSwitch {
     }
 
     public void install(ConfigurableApplicationContext context) {
-        context.getBeanFactory().registerSingleton("processHubCuttableNetwork", this.network);
+        HazelcastMember.Starter starter = context.getEnvironment()
+            .containsProperty("processhub.cluster.heartbeat-timeout") ? this::startWithConfiguredHeartbeat
+                    : this.network;
+        context.getBeanFactory().registerSingleton("processHubCuttableNetwork", starter);
+    }
+
+    /**
+     * The kit's network sets a timeout of a minute, for which a frozen member would
+     * remain.
+     */
+    private HazelcastInstance startWithConfiguredHeartbeat(Config config) {
+        Properties retaining = new Properties() {
+
+            @Override
+            public synchronized Object put(Object key, Object value) {
+                return key.equals("hazelcast.max.no.heartbeat.seconds") ? get(key) : super.put(key, value);
+            }
+
+        };
+        retaining.putAll(config.getProperties());
+        return this.network.start(config.setProperties(retaining));
     }
 
     public void cut(Set<Integer> ports) {

@@ -116,6 +116,17 @@ class MariaDbTest {
     }
 
     @Nested
+    @Tag("long")
+    class TransactionMigration extends TransactionMigrationContract {
+
+        @Override
+        DataSource database() {
+            return server.database("mariadb");
+        }
+
+    }
+
+    @Nested
     class Busy extends BusyMySqlContract {
 
         @Override

@@ -125,6 +125,17 @@ class MySqlTest {
     }
 
     @Nested
+    @Tag("long")
+    class TransactionMigration extends TransactionMigrationContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
     class Busy extends BusyMySqlContract {
 
         @Override

@@ -168,6 +168,17 @@ class PostgresTest {
     }
 
     @Nested
+    @Tag("long")
+    class TransactionMigration extends TransactionMigrationContract {
+
+        @Override
+        DataSource database() {
+            return postgres.database();
+        }
+
+    }
+
+    @Nested
     class Busy extends BusyDatabaseContract {
 
         @Override

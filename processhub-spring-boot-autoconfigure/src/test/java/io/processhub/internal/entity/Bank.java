@@ -1,249 +1,39 @@
 package io.processhub.internal.entity;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
+import io.processhub.support.JvmCluster;
 import io.processhub.support.PostgresServer;
-import io.processhub.support.TestCluster;
-import io.processhub.support.TestJvm;
-import org.awaitility.core.ConditionFactory;
-import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 /** Three JVMs that run {@link BankMember}, and their PostgreSQL server. */
-final class Bank implements AutoCloseable {
+final class Bank extends JvmCluster {
 
     static final int SIZE = 3;
 
-    static final int CALLERS = 64;
+    final PostgresServer postgres;
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    final JdbcTemplate jdbc;
 
-    final PostgresServer postgres = PostgresServer.startOrSkip();
-
-    final JdbcTemplate jdbc = new JdbcTemplate(this.postgres.database());
-
-    private final TestCluster cluster = new TestCluster();
-
-    private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
-
-    private final Path logs;
-
-    private final List<String> options;
-
-    private final List<String> properties;
-
-    private int starts;
-
-    private volatile boolean closed;
-
-    /** Create a bank whose members log to a directory under {@code target}. */
     Bank(String name, List<String> options, String... properties) throws IOException {
-        this.logs = Files.createDirectories(Path.of("target", name));
-        this.options = options;
-        this.properties = List.of(properties);
+        this(PostgresServer.startOrSkip(), name, options, properties);
+    }
+
+    private Bank(PostgresServer postgres, String name, List<String> options, String... properties) throws IOException {
+        super(name, BankMember.class, SIZE, options,
+                Stream.concat(Stream.of("spring.datasource.url=" + postgres.url()), Stream.of(properties)).toList());
+        this.postgres = postgres;
+        this.jdbc = new JdbcTemplate(postgres.database());
         this.jdbc.execute("create table reminded (id text, late_millis bigint)");
-    }
-
-    static ConditionFactory eventually() {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50));
-    }
-
-    /** Start the members that are not running, and wait until all are connected. */
-    void start() throws IOException {
-        for (int member = 0; member < SIZE; member++) {
-            if (!this.processes.containsKey(member)) {
-                this.processes.put(member, launch(member));
-            }
-        }
-        awaitConnected();
-    }
-
-    private Process launch(int member) throws IOException {
-        List<String> options = new ArrayList<>(this.options);
-        options.add("-Dbank.port=" + commandPort(member));
-        options.add("-Dbank.members=" + IntStream.range(0, SIZE)
-            .mapToObj((i) -> "127.0.0.1:" + memberPort(i))
-            .collect(Collectors.joining(",")));
-        List<String> settings = new ArrayList<>(List.of("spring.main.banner-mode=off",
-                "logging.level.io.processhub=info", "processhub.cluster.name=" + this.cluster.name(),
-                "processhub.cluster.port=" + memberPort(member), "spring.datasource.url=" + this.postgres.url(),
-                "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always"));
-        if (this.properties.stream().noneMatch((property) -> property.contains("partition-tolerance"))) {
-            settings.add("processhub.partition-tolerance.strategy=majority-quorum");
-            settings.add("processhub.partition-tolerance.majority-quorum.initial-cluster-size=3");
-        }
-        settings.addAll(this.properties);
-        return TestJvm.start(BankMember.class, options, List.of(),
-                this.logs.resolve("start-" + this.starts++ + "-member-" + member + ".log"),
-                settings.stream().map("--"::concat).toList());
-    }
-
-    private int memberPort(int member) {
-        return this.cluster.port() + member;
-    }
-
-    private int commandPort(int member) {
-        return this.cluster.port() + 5 + member;
-    }
-
-    void awaitConnected() {
-        eventually().until(() -> IntStream.range(0, SIZE).allMatch((member) -> "3".equals(send(member, "members"))));
-    }
-
-    int oldest() {
-        return (int) ask(0, "oldest") - memberPort(0);
-    }
-
-    /** Kill members with SIGKILL, all at the same moment. */
-    void kill(int... members) {
-        IntStream.of(members)
-            .mapToObj((member) -> Objects.requireNonNull(this.processes.remove(member)).destroyForcibly())
-            .toList()
-            .forEach((process) -> process.onExit().join());
-    }
-
-    /** Suspend a member's process for a while. */
-    void freeze(int member, Duration duration) throws IOException, InterruptedException {
-        String pid = String.valueOf(Objects.requireNonNull(this.processes.get(member)).pid());
-        assertThat(new ProcessBuilder("sh", "-c", "kill -STOP " + pid).start().waitFor()).isZero();
-        Thread.sleep(duration);
-        assertThat(new ProcessBuilder("sh", "-c", "kill -CONT " + pid).start().waitFor()).isZero();
-    }
-
-    /** Disconnect a member from the others; it still reaches the database. */
-    void isolate(int member) {
-        for (int other = 0; other < SIZE; other++) {
-            if (other != member) {
-                assertThat(send(other, "cut " + memberPort(member))).isEqualTo("ok");
-                assertThat(send(member, "cut " + memberPort(other))).isEqualTo("ok");
-            }
-        }
-    }
-
-    void heal() {
-        IntStream.range(0, SIZE).forEach((member) -> assertThat(send(member, "restore")).isEqualTo("ok"));
-        awaitConnected();
-    }
-
-    /** Send one command; return null if the member cannot be reached. */
-    @Nullable String send(int member, String command) {
-        try (Client client = new Client(member)) {
-            return client.tryOnce(command);
-        }
-    }
-
-    long ask(int member, String command) {
-        return Long.parseLong(Objects.requireNonNull(send(member, command)));
-    }
-
-    /** Run a task for each number of a range, on {@value #CALLERS} clients at a time. */
-    void forEach(int from, int to, BiConsumer<Client, Integer> task) {
-        AtomicInteger next = new AtomicInteger(from);
-        callers((client, _) -> {
-            for (int i = next.getAndIncrement(); i < to; i = next.getAndIncrement()) {
-                task.accept(client, i);
-            }
-        }).join();
-    }
-
-    /** Start {@value #CALLERS} clients, each with its number. */
-    CompletableFuture<Void> callers(BiConsumer<Client, Integer> caller) {
-        return CompletableFuture
-            .allOf(IntStream.range(0, CALLERS).mapToObj((number) -> CompletableFuture.runAsync(() -> {
-                try (Client client = new Client(number % SIZE)) {
-                    caller.accept(client, number);
-                }
-            }, Thread::startVirtualThread)).toArray(CompletableFuture[]::new));
     }
 
     @Override
     public void close() {
-        this.closed = true;
-        kill(this.processes.keySet().stream().mapToInt(Integer::intValue).toArray());
+        super.close();
         this.postgres.close();
-    }
-
-    /** A client that behaves like one behind a load balancer. */
-    final class Client implements AutoCloseable {
-
-        private int member;
-
-        private @Nullable Socket socket;
-
-        private @Nullable BufferedReader in;
-
-        private Client(int member) {
-            this.member = member;
-        }
-
-        /** Repeat a command on one member after another until it is acknowledged. */
-        String call(String command) {
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
-            while (true) {
-                String reply = tryOnce(command);
-                if (reply != null && !reply.startsWith("error")) {
-                    return reply;
-                }
-                if (Bank.this.closed || System.nanoTime() - deadline > 0) {
-                    throw new AssertionError(command + " was never acknowledged: " + reply);
-                }
-                close();
-                this.member = (this.member + 1) % SIZE;
-                LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
-            }
-        }
-
-        private @Nullable String tryOnce(String command) {
-            try {
-                if (this.socket == null || this.in == null) {
-                    this.socket = new Socket(InetAddress.getLoopbackAddress(), commandPort(this.member));
-                    this.socket.setTcpNoDelay(true);
-                    this.socket.setSoTimeout(11_000);
-                    this.in = new BufferedReader(
-                            new InputStreamReader(this.socket.getInputStream(), StandardCharsets.UTF_8));
-                }
-                this.socket.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
-                return this.in.readLine();
-            }
-            catch (IOException ex) {
-                return null;
-            }
-        }
-
-        @Override
-        public void close() {
-            try (Socket _ = this.socket) {
-                this.socket = null;
-            }
-            catch (IOException ex) {
-                throw new UncheckedIOException(ex);
-            }
-        }
-
     }
 
 }

@@ -1,20 +1,10 @@
 package io.processhub.internal.entity;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
 
 import io.processhub.AlarmListener;
 import io.processhub.CallOptions;
@@ -26,9 +16,8 @@ import io.processhub.HubScheduled;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.ScheduledRun;
 import io.processhub.internal.hub.LocalHub;
-import io.processhub.test.NetworkSwitch;
+import io.processhub.support.CommandServer;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -36,7 +25,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** A member in its own JVM. It executes one command per line from a loopback socket. */
+/** A member in its own JVM. It uses only API that the previous release also has. */
 @EnableAutoConfiguration
 @Import({ BankMember.Wallet.class, BankMember.CheckpointWallet.class, BankMember.Reminder.class })
 final class BankMember {
@@ -159,43 +148,13 @@ final class BankMember {
     }
 
     static void main(String[] arguments) throws IOException {
-        // The member must not outlive a test JVM that is killed.
-        ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> Runtime.getRuntime().halt(1));
-        NetworkSwitch network = new NetworkSwitch(List.of(System.getProperty("bank.members").split(",")));
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(BankMember.class)
-            .web(WebApplicationType.NONE)
-            .initializers(network::install, (starting) -> Ticker.register((GenericApplicationContext) starting))
-            .run(arguments);
-        try (ServerSocket server = new ServerSocket(Integer.getInteger("bank.port"), 200,
-                InetAddress.getLoopbackAddress())) {
-            while (true) {
-                Socket socket = server.accept();
-                Thread.startVirtualThread(() -> serve(socket, context, network));
-            }
-        }
+        CommandServer.run(
+                new SpringApplicationBuilder(BankMember.class)
+                    .initializers((starting) -> Ticker.register((GenericApplicationContext) starting)),
+                arguments, BankMember::execute);
     }
 
-    private static void serve(Socket socket, ConfigurableApplicationContext context, NetworkSwitch network) {
-        try (socket) {
-            socket.setTcpNoDelay(true);
-            BufferedReader in = new BufferedReader(
-                    new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
-            PrintWriter out = new PrintWriter(socket.getOutputStream(), true, StandardCharsets.UTF_8);
-            for (String line = in.readLine(); line != null; line = in.readLine()) {
-                try {
-                    out.println(execute(line.split(" "), context, network));
-                }
-                catch (RuntimeException ex) {
-                    out.println("error " + ex.toString().replace('\n', ' '));
-                }
-            }
-        }
-        catch (IOException ex) {
-            // The test has closed the connection.
-        }
-    }
-
-    private static String execute(String[] words, ConfigurableApplicationContext context, NetworkSwitch network) {
+    private static String execute(String[] words, ConfigurableApplicationContext context) {
         ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
         switch (words[0]) {
             case "deposit" -> {
@@ -207,11 +166,8 @@ final class BankMember {
                 return text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1]))
                     .balance());
             }
-            case "members" -> {
-                return String.valueOf(hub.quorum().held() ? hub.members().size() : 0);
-            }
-            case "oldest" -> {
-                return hub.members().getFirst().name().replaceFirst(".*:", "");
+            case "library" -> {
+                return ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toString();
             }
             case "deactivations" -> {
                 return deactivations.toString();
@@ -224,8 +180,6 @@ final class BankMember {
                 return String.valueOf(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
             }
             case "remind" -> hub.entity(ReminderApi.class, words[1]).remindAt(Long.parseLong(words[2]));
-            case "cut" -> network.cut(Arrays.stream(words).skip(1).map(Integer::valueOf).collect(Collectors.toSet()));
-            case "restore" -> network.restore();
             default -> throw new IllegalArgumentException(words[0]);
         }
         return "ok";

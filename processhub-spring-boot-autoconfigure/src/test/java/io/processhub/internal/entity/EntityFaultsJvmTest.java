@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
+import io.processhub.support.JvmCluster;
 import io.processhub.support.LongRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-import static io.processhub.internal.entity.Bank.eventually;
+import static io.processhub.support.JvmCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -137,7 +138,7 @@ class EntityFaultsJvmTest {
             this.type = type;
         }
 
-        void deposit(Bank.Client client, int wallet, String key, long cents) {
+        void deposit(JvmCluster.Client client, int wallet, String key, long cents) {
             String reply = client.call("deposit " + this.type + " " + wallet + " " + key + " " + cents);
             this.wallets.computeIfAbsent(wallet, (_) -> new ConcurrentLinkedQueue<>())
                 .add(new Deposit(cents, Long.parseLong(reply.split(" ")[0])));

@@ -8,7 +8,7 @@ import java.util.LongSummaryStatistics;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.internal.entity.Bank.eventually;
+import static io.processhub.support.JvmCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**

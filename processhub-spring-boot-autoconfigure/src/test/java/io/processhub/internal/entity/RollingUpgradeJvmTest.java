@@ -1,0 +1,134 @@
+package io.processhub.internal.entity;
+
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import javax.tools.ToolProvider;
+
+import io.processhub.ProcessHubTemplate;
+import io.processhub.support.JvmCluster;
+import io.processhub.support.TestJvm;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static io.processhub.support.JvmCluster.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Upgrades members of the previous release under keyed load. The members log to
+ * {@code target/rolling-upgrade}.
+ */
+@Tag("long")
+class RollingUpgradeJvmTest {
+
+    private static final String RELEASE = "932fd9df";
+
+    private static final int WALLETS = 100;
+
+    private final List<Deposit> deposits = new CopyOnWriteArrayList<>();
+
+    private record Deposit(int wallet, long cents, String command, String reply) {
+    }
+
+    @Test
+    void noDepositOrKeyIsLost(@TempDir Path directory) throws Exception {
+        Path released = compileRelease(directory.toRealPath());
+        Path current = Path.of(ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        try (Bank bank = new Bank("rolling-upgrade", List.of(), "bank.idle=2s")) {
+            Map<Path, List<String>> classPaths = Map.of(current, TestJvm.classPath(), released,
+                    TestJvm.classPath()
+                        .stream()
+                        .map((entry) -> Path.of(entry).equals(current) ? released.toString() : entry)
+                        .toList());
+            bank.useClassPath(classPaths.get(released));
+            bank.start();
+            AtomicBoolean running = new AtomicBoolean(true);
+            CompletableFuture<Void> callers = bank.callers((client, caller) -> deposit(client, caller, running));
+            awaitProgress(callers);
+            assertThat(bank.jdbc.queryForObject("select to_regclass('processhub_key')", String.class)).isNull();
+            // The first new member runs the script. The second is rolled back once.
+            for (Map.Entry<Integer, Path> step : List.of(Map.entry(0, current), Map.entry(1, current),
+                    Map.entry(1, released), Map.entry(2, current), Map.entry(1, current))) {
+                bank.stop(step.getKey());
+                bank.useClassPath(classPaths.get(step.getValue()));
+                bank.start();
+                assertThat(Path.of(URI.create(bank.send(step.getKey(), "library")))).isEqualTo(step.getValue());
+                eventually()
+                    .until(() -> IntStream.of(bank.running()).allMatch((member) -> bank.ask(member, "active") > 0));
+                awaitProgress(callers);
+            }
+            running.set(false);
+            callers.join();
+            bank.kill(bank.running());
+            bank.start(2);
+            bank.forEach(0, this.deposits.size(), this::repeat);
+            bank.forEach(0, WALLETS, (client, wallet) -> {
+                LongSummaryStatistics expected = this.deposits.stream()
+                    .filter((deposit) -> deposit.wallet() == wallet)
+                    .mapToLong(Deposit::cents)
+                    .summaryStatistics();
+                assertThat(client.call("balance wallet " + wallet))
+                    .isEqualTo(expected.getCount() + " " + expected.getSum());
+            });
+        }
+    }
+
+    /** Compile the release from the Git history, and return its class directory. */
+    private static Path compileRelease(Path directory) throws Exception {
+        List<Process> extraction = ProcessBuilder
+            .startPipeline(List.of(new ProcessBuilder("git", "archive", RELEASE, "src/main"),
+                    new ProcessBuilder("tar", "-x", "-C", directory.toString())));
+        for (Process process : extraction) {
+            assertThat(process.waitFor()).as("extracting commit %s, which a shallow clone lacks", RELEASE).isZero();
+        }
+        Path classes = directory.resolve("src/main/resources");
+        try (Stream<Path> files = Files.walk(directory)) {
+            String[] arguments = Stream.concat(
+                    Stream.of("-nowarn", "-proc:none", "-parameters", "-d", classes.toString(), "-cp",
+                            System.getProperty("java.class.path")),
+                    files.map(Path::toString).filter((file) -> file.endsWith(".java")))
+                .toArray(String[]::new);
+            assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+        }
+        return classes;
+    }
+
+    private void deposit(JvmCluster.Client client, int caller, AtomicBoolean running) {
+        Random random = new Random(caller);
+        for (int i = 0; running.get(); i++) {
+            int wallet = random.nextInt(WALLETS);
+            long cents = random.nextLong(1, 1L << 40);
+            String command = "deposit wallet " + wallet + " " + caller + "-" + i + " " + cents;
+            this.deposits.add(new Deposit(wallet, cents, command, client.call(command)));
+            repeat(client, random.nextInt(this.deposits.size()));
+            // Stay below the 1,000 keys that a released member retains for a wallet.
+            LockSupport.parkNanos(Duration.ofMillis(random.nextInt(2000)).toNanos());
+        }
+    }
+
+    private void repeat(JvmCluster.Client client, int index) {
+        Deposit deposit = this.deposits.get(index);
+        assertThat(client.call(deposit.command())).as(deposit.command()).isEqualTo(deposit.reply());
+    }
+
+    private void awaitProgress(CompletableFuture<Void> callers) {
+        int target = this.deposits.size() + 400;
+        eventually().until(() -> this.deposits.size() >= target || callers.isDone());
+        assertThat(callers).isNotDone();
+        System.out.println(target + " deposits");
+    }
+
+}

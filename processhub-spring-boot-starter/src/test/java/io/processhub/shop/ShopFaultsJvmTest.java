@@ -1,0 +1,48 @@
+package io.processhub.shop;
+
+import io.processhub.shop.Breakpoints.Kind;
+import io.processhub.shop.ShopScenario.Size;
+import io.processhub.support.MySqlServer;
+import io.processhub.support.PostgresServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Checks that states, SQL and messages agree after the faults of {@link ShopScenario}.
+ * Two members use the default strategy, under which both sides of a partition keep
+ * running. Three use a majority quorum. The members log to {@code target/shop-faults}.
+ */
+@Tag("extended")
+class ShopFaultsJvmTest {
+
+    @Test
+    void postgres() throws Exception {
+        try (PostgresServer server = PostgresServer.startOrSkip();
+                ShopScenario shop = new ShopScenario("postgres", server.url(), new Size(2, 100, 300, 500, false))) {
+            shop.run(server::kill, server::restart, Kind.AFTER_WRITE);
+        }
+    }
+
+    @Test
+    void mySql() throws Exception {
+        try (MySqlServer server = MySqlServer.startOrSkip();
+                ShopScenario shop = new ShopScenario("mysql", server.url() + "&rewriteBatchedStatements=true",
+                        new Size(3, 100, 300, 500, false), "processhub.durability.transaction-idle-timeout=8s")) {
+            shop.run(server::kill, server::restart, Kind.BEFORE_WRITE);
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({ "2, 10000", "3, 50000" })
+    void fullSize(int members, int transfers) throws Exception {
+        try (PostgresServer server = PostgresServer.startOrSkip();
+                ShopScenario shop = new ShopScenario("full-" + members, server.url(),
+                        new Size(members, 1000, transfers, 100_000, true))) {
+            shop.run(server::kill, server::restart, Kind.BEFORE_WRITE, Kind.AFTER_WRITE);
+        }
+    }
+
+}
