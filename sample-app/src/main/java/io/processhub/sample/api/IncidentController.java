@@ -94,8 +94,8 @@ final class IncidentController {
 
     private Incidents incidents() {
         if (this.incidents == null) {
-            throw Problems
-                .notFound("Incidents need a database. Start all members with --processhub.durability.store=jdbc.");
+            throw Problems.notFound(
+                    "Incidents need --processhub.durability.store=jdbc, and are unavailable with the active-passive profile.");
         }
         return this.incidents;
     }

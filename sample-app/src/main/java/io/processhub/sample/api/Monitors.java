@@ -30,6 +30,7 @@ import io.processhub.sample.incident.Incidents;
 import io.processhub.sample.input.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Service;
 
 /** Starts, stops and looks up monitors anywhere in the cluster. */
@@ -45,6 +46,12 @@ final class Monitors {
     private static final int BATCH_SIZE = 5000;
 
     /**
+     * Each durable monitor looks up its state in the database, which delays the next
+     * batch.
+     */
+    private static final int DURABLE_BATCH_SIZE = 250;
+
+    /**
      * Timeout for a full batch. Smaller requests use the hub's shorter default, so they
      * fail sooner if there is no quorum.
      */
@@ -56,7 +63,11 @@ final class Monitors {
 
     private final @Nullable Incidents incidents;
 
-    Monitors(ProcessHubTemplate hub, MonitorResults results, @Nullable Incidents incidents) {
+    private final int batchSize;
+
+    Monitors(ProcessHubTemplate hub, MonitorResults results, @Nullable Incidents incidents,
+            @Value("${processhub.durability.store:none}") String store) {
+        this.batchSize = store.equalsIgnoreCase("none") ? BATCH_SIZE : DURABLE_BATCH_SIZE;
         this.incidents = incidents;
         this.hub = hub;
         this.results = results;
@@ -71,10 +82,10 @@ final class Monitors {
         Map<ChildKey, List<Claim>> started = new LinkedHashMap<>();
         List<ChildError> errors = new ArrayList<>();
         StartOptions few = StartOptions.defaults().checkExisting(false);
-        StartOptions options = (specs.size() < BATCH_SIZE) ? few : few.timeout(BATCH_TIMEOUT);
-        for (int i = 0; i < specs.size(); i += BATCH_SIZE) {
+        StartOptions options = (specs.size() < this.batchSize) ? few : few.timeout(BATCH_TIMEOUT);
+        for (int i = 0; i < specs.size(); i += this.batchSize) {
             StartResult some = await(
-                    this.hub.startAll(specs.subList(i, Math.min(i + BATCH_SIZE, specs.size())), options));
+                    this.hub.startAll(specs.subList(i, Math.min(i + this.batchSize, specs.size())), options));
             started.putAll(some.started());
             errors.addAll(some.errors());
         }

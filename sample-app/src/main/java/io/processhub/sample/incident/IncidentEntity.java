@@ -12,7 +12,6 @@ import io.processhub.sample.incident.Incident.Status;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.transaction.annotation.Transactional;
 
 /**
@@ -20,7 +19,7 @@ import org.springframework.transaction.annotation.Transactional;
  * escalation message in one transaction, so they agree even if the member is killed.
  */
 @HubProcess(value = "incident", idleTimeout = "1m", retention = "90d")
-@ConditionalOnProperty(name = "processhub.durability.store", havingValue = "jdbc")
+@ConditionalOnIncidents
 @Transactional
 class IncidentEntity implements IncidentApi {
 

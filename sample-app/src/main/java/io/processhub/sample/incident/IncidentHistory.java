@@ -5,14 +5,13 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /** The application's own table of what has happened to each incident. */
 @Component
-@ConditionalOnProperty(name = "processhub.durability.store", havingValue = "jdbc")
+@ConditionalOnIncidents
 public final class IncidentHistory {
 
     private static final String TABLE = """

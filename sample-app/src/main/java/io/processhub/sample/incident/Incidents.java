@@ -11,12 +11,11 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.StateWatch;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.stereotype.Service;
 
 /** Gives access to the incident of each monitor, from any member. */
 @Service
-@ConditionalOnProperty(name = "processhub.durability.store", havingValue = "jdbc")
+@ConditionalOnIncidents
 public final class Incidents {
 
     private static final int MAX_ID_LENGTH = ChildKey.MAX_LENGTH - "@entity/incident/".length();
