@@ -1,5 +1,6 @@
 package io.processhub.internal.persistence;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,8 +38,7 @@ public final class UnitOfWork {
 
     private static final int MAX_MESSAGES = 10_000;
 
-    private static final Consumer<@Nullable Throwable> NO_ACTION = (_) -> {
-    };
+    
 
     private final ChildState child;
 
@@ -61,7 +61,7 @@ public final class UnitOfWork {
 
     private boolean undone;
 
-    private Consumer<@Nullable Throwable> endActions = NO_ACTION;
+    private final List<Consumer<@Nullable Throwable>> endActions = new ArrayList<>(0);
 
     private boolean inMethod;
 
@@ -381,7 +381,7 @@ public final class UnitOfWork {
      * unit were dropped or not confirmed.
      */
     public void afterEnd(Consumer<@Nullable Throwable> action) {
-        this.endActions = this.endActions.andThen(action);
+        this.endActions.add(action);
     }
 
     /** Release the state, and unbind this unit from the current thread. */
@@ -395,11 +395,11 @@ public final class UnitOfWork {
         if (CURRENT.get() == this) {
             CURRENT.remove();
         }
-        if (this.endActions != NO_ACTION) {
-            this.endActions
+        while (!this.endActions.isEmpty()) {
+this.endActions.removeFirst()
                 .accept(!this.undone && !this.child.isAbandoned() ? null : new ChildStateException(this.child.key(),
                         "the call that completed this reply was rolled back or not confirmed", null));
-            this.endActions = NO_ACTION;
+            
         }
     }
 

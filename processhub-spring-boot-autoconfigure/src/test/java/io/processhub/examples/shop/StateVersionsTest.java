@@ -16,6 +16,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Passes one stored state between the releases of the manual's recipes, as a rolling
  * deployment and its rollback do.
  */
+// Each release has its own Balance.
+@SuppressWarnings("SameNameButDifferent")
 class StateVersionsTest {
 
     private String stored = "{\"cents\":9007199254740993}";
