@@ -38,8 +38,6 @@ public final class UnitOfWork {
 
     private static final int MAX_MESSAGES = 10_000;
 
-    
-
     private final ChildState child;
 
     private final @Nullable OwnedState state;
@@ -396,10 +394,10 @@ public final class UnitOfWork {
             CURRENT.remove();
         }
         while (!this.endActions.isEmpty()) {
-this.endActions.removeFirst()
+            this.endActions.removeFirst()
                 .accept(!this.undone && !this.child.isAbandoned() ? null : new ChildStateException(this.child.key(),
                         "the call that completed this reply was rolled back or not confirmed", null));
-            
+
         }
     }
 
