@@ -443,8 +443,11 @@ public final class ChildState {
                 }
             }
             else if (first) {
-                log.warn("Child {} is waiting for its state, which could not be loaded; will retry: {}",
-                        this.claim.key(), FailureText.withRoot(ex));
+                String suppressed = this.checkpoints.loadWarnings().next(this.type, System.nanoTime());
+                if (suppressed != null) {
+                    log.warn("Child {} is waiting for its state, which could not be loaded; will retry{}: {}",
+                            this.claim.key(), suppressed, FailureText.withRoot(ex));
+                }
             }
             return null;
         }

@@ -39,6 +39,8 @@ public final class Checkpoints {
 
     private final StateCodec bytes;
 
+    private final LogRateLimiter loadWarnings = new LogRateLimiter();
+
     private final LastErrors lastErrors = new LastErrors();
 
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_WRITES, true);
@@ -75,6 +77,14 @@ public final class Checkpoints {
         this.losses = losses;
         this.settings = settings;
         this.bytes = new StateCodec(settings.serializer(), settings.maxStateSize());
+    }
+
+    /**
+     * Return the limiter for the warnings about failed loads, which affect many children
+     * at once.
+     */
+    public LogRateLimiter loadWarnings() {
+        return this.loadWarnings;
     }
 
     public StateSettings settings() {
