@@ -137,7 +137,7 @@ public final class ConfirmedWrites {
      */
     private KeyLookup takeOrLookUp(StateRow row, List<UUID> ids) {
         KeyLookup early = this.prefetched.remove(ids);
-        if (early == null) {
+        if (early == null && this.prefetched.size() >= MAX_PREFETCHED) {
             // Drop the queries of calls that have timed out.
             this.prefetched.clear();
         }
