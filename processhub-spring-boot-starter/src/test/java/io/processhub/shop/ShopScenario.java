@@ -178,6 +178,10 @@ final class ShopScenario implements AutoCloseable {
             pause(100);
             try {
                 long last = last("originals");
+                // Let the copier keep up on a slow machine.
+                if (last - last("copies") > 2000) {
+                    continue;
+                }
                 this.jdbc.update(LongStream.rangeClosed(last + 1, last + (this.size.full() ? 40 : 3))
                     .mapToObj((n) -> "(" + n + ")")
                     .collect(Collectors.joining(", ", "insert into originals values ", "")));

@@ -3,9 +3,12 @@ package io.processhub.internal.autoconfigure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
@@ -33,7 +36,9 @@ import org.springframework.util.function.SingletonSupplier;
  */
 final class ReserveConnections implements BeanPostProcessor, PriorityOrdered, BeanFactoryAware, DisposableBean {
 
-    private static final long ATTEMPT_MILLIS = 50;
+    private static final long ATTEMPT_MILLIS = 250;
+
+    private static final Duration POLL_INTERVAL = Duration.ofNanos(500_000);
 
     private final List<HikariDataSource> reserves = new CopyOnWriteArrayList<>();
 
@@ -63,12 +68,13 @@ final class ReserveConnections implements BeanPostProcessor, PriorityOrdered, Be
         }
         HikariDataSource pool = (HikariDataSource) bean;
         SingletonSupplier<HikariDataSource> reserve = SingletonSupplier.of(() -> reserveOf(pool, size));
+        Lock queue = new ReentrantLock(true);
         ProxyFactory proxy = new ProxyFactory(bean);
         proxy.setProxyTargetClass(true);
         proxy.addInterface(Proxied.class);
         proxy.addAdvice((MethodInterceptor) (call) -> (call.getMethod().getName().equals("getConnection")
                 && call.getArguments().length == 0 && UnitOfWork.currentChild() != null && pool.isRunning())
-                        ? borrow(pool, reserve) : call.proceed());
+                        ? borrow(pool, reserve, queue) : call.proceed());
         return proxy.getProxy(factory.getBeanClassLoader());
     }
 
@@ -89,24 +95,53 @@ final class ReserveConnections implements BeanPostProcessor, PriorityOrdered, Be
         return reserve;
     }
 
-    private static Connection borrow(HikariDataSource pool, SingletonSupplier<HikariDataSource> reserve)
+    /**
+     * Children wait in their own queue, because a thread cannot wait in the queues of
+     * both pools.
+     */
+    private static Connection borrow(HikariDataSource pool, SingletonSupplier<HikariDataSource> reserve, Lock queue)
             throws SQLException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pool.getConnectionTimeout());
-        while (true) {
-            HikariPool source = (HikariPool) pool.getHikariPoolMXBean();
-            if (source.getActiveConnections() + source.getThreadsAwaitingConnection() >= pool.getMaximumPoolSize()) {
-                reserve.obtain().setCredentials(pool.getCredentials());
-                source = (HikariPool) reserve.obtain().getHikariPoolMXBean();
-            }
+        try {
+            queue.lockInterruptibly();
             try {
-                return source.getConnection(ATTEMPT_MILLIS);
+                return poll(pool, reserve, end);
             }
-            catch (SQLTransientConnectionException ex) {
-                if (System.nanoTime() - end > 0) {
-                    throw ex;
-                }
+            finally {
+                queue.unlock();
             }
         }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw new SQLException("Interrupted while waiting for a connection from " + pool.getPoolName(), ex);
+        }
+    }
+
+    private static Connection poll(HikariDataSource pool, SingletonSupplier<HikariDataSource> reserve, long end)
+            throws SQLException, InterruptedException {
+        SQLException last = null;
+        while (System.nanoTime() - end < 0) {
+            HikariDataSource source = hasRoom(pool) ? pool : reserve.obtain();
+            if (source != pool) {
+                source.setCredentials(pool.getCredentials());
+            }
+            try {
+                if (hasRoom(source)) {
+                    return ((HikariPool) source.getHikariPoolMXBean()).getConnection(ATTEMPT_MILLIS);
+                }
+                Thread.sleep(POLL_INTERVAL);
+            }
+            catch (SQLTransientConnectionException ex) {
+                last = ex;
+            }
+        }
+        throw new SQLTransientConnectionException("No connection from " + pool.getPoolName() + " or its reserve within "
+                + pool.getConnectionTimeout() + " ms", last);
+    }
+
+    private static boolean hasRoom(HikariDataSource pool) {
+        return pool.getHikariPoolMXBean().getActiveConnections()
+                + pool.getHikariPoolMXBean().getThreadsAwaitingConnection() < pool.getMaximumPoolSize();
     }
 
     @Override

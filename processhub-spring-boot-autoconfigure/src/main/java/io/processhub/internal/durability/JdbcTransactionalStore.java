@@ -280,14 +280,18 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
         @Override
         public boolean lock(ChildKey row, Expected expected) {
-            this.session.prepareToEnd();
-            return run((sql) -> JdbcTransactionalStore.this.states.lock(sql, row, expected));
+            return run((sql) -> {
+                sql.prepareToEnd();
+                return JdbcTransactionalStore.this.states.lock(sql, row, expected);
+            });
         }
 
         @Override
         public boolean write(Commit commit) {
-            this.session.prepareToEnd();
-            return run((sql) -> apply(sql, List.of(commit)));
+            return run((sql) -> {
+                sql.prepareToEnd();
+                return apply(sql, List.of(commit));
+            });
         }
 
         @Override

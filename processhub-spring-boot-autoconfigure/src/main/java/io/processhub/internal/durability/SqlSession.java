@@ -257,7 +257,10 @@ public final class SqlSession {
     }
 
     /** Apply the hub's settings to the rest of the application's transaction. */
-    void prepareToEnd() {
+    void prepareToEnd() throws SQLException {
+        if (this.idleLimited) {
+            run("set session wait_timeout = " + timeoutSeconds());
+        }
         if (this.dialect == Dialect.POSTGRESQL) {
             this.settings = "set local enable_seqscan = off; set local lock_timeout = " + this.timeout.toMillis() + "; "
                     + postgresIdleLimit(this.timeout) + "; ";

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +80,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
             long now = System.nanoTime();
             this.waiting.forEach((thread, since) -> {
                 if (Math.min(now - since, now - this.lastBegin) > MAX_STALL.toNanos()
-                        && LockSupport.getBlocker(thread) != null && this.interrupted.add(thread)) {
+                        && thread.getState() != Thread.State.RUNNABLE && this.interrupted.add(thread)) {
                     thread.interrupt();
                 }
             });
