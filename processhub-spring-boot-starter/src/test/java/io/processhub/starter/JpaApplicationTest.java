@@ -4,6 +4,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -13,6 +14,7 @@ import io.processhub.ChildContext;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.State;
 import io.processhub.test.FreePorts;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
@@ -21,6 +23,7 @@ import jakarta.persistence.Id;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,11 +33,15 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Tests a web application with JPA and default settings, in which far more requests hold
@@ -73,6 +80,38 @@ class JpaApplicationTest {
                     .isEqualTo(REQUESTS);
             }
         }
+    }
+
+    @Test
+    void messagesAreSentBeforeAndAfterTheCommitOfAJpaTransaction() {
+        ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+        context.getBean(TransactionTemplate.class).executeWithoutResult((_) -> {
+            hub.send(Visits.class, "1", Visits::add);
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    hub.send(Visits.class, "1", Visits::add);
+                }
+            });
+        });
+        await().atMost(Duration.ofMinutes(2))
+            .until(() -> hub.entities(Visits.class, Long.class).find("1").orElse(0L) == 2);
+    }
+
+    interface Visits {
+
+        void add();
+
+    }
+
+    @HubProcess(value = "visits", idleTimeout = "10m")
+    record VisitCounter(State<Long> count) implements Visits {
+
+        @Override
+        public void add() {
+            this.count.update(0L, (old) -> old + 1);
+        }
+
     }
 
     @Entity(name = "Purchase")
@@ -165,7 +204,7 @@ class JpaApplicationTest {
 
     @SpringBootConfiguration
     @EnableAutoConfiguration
-    @Import({ Wallet.class, Checkout.class })
+    @Import({ Wallet.class, VisitCounter.class, Checkout.class })
     static class Shop {
 
     }

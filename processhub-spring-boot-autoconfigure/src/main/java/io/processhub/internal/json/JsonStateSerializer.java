@@ -59,8 +59,9 @@ public final class JsonStateSerializer implements StateSerializer {
     }
 
     /** Deserialize a state, and report the stored fields that its classes do not have. */
-    public Object deserialize(byte[] bytes, Type type, BiConsumer<Class<?>, String> unknown) throws IOException {
-        return required(this.json.read(StateVersions.of(type).migrate(bytes, this.json), type, unknown), type);
+    public Object deserialize(byte[] bytes, Type type, boolean exact, BiConsumer<Class<?>, String> unknown)
+            throws IOException {
+        return required(this.json.read(StateVersions.of(type).migrate(bytes, this.json), type, exact, unknown), type);
     }
 
     /**

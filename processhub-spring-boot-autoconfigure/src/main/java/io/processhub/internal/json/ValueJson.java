@@ -260,14 +260,19 @@ public final class ValueJson {
         return isVoid(type) ? null : this.mapper.readValue(json, type(type));
     }
 
-    /** Deserialize a value, and report the properties that its classes do not have. */
-    @Nullable Object read(byte[] json, Type type, BiConsumer<Class<?>, String> unknown) {
+    /**
+     * Deserialize a value, and report the properties that its classes do not have.
+     * @param exact whether to reject a fraction for an integer type, instead of
+     * truncating it
+     */
+    @Nullable Object read(byte[] json, Type type, boolean exact, BiConsumer<Class<?>, String> unknown) {
         UnknownProperties listener = (owner, name) -> {
             if (!this.layouts.get(owner).written().contains(name)) {
                 unknown.accept(owner, name);
             }
         };
-        return this.mapper.readerFor(type(type)).withAttribute(UnknownProperties.class, listener).readValue(json);
+        ObjectReader reader = this.mapper.readerFor(type(type)).withAttribute(UnknownProperties.class, listener);
+        return (exact ? reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT) : reader).readValue(json);
     }
 
     /** Return whether a property may be part of a type's own data. */

@@ -129,6 +129,11 @@ final class CallTicket {
         }
     }
 
+    boolean hasCommittedEarly() {
+        UnitOfWork work = this.unit;
+        return work != null && work.transaction().hasCommittedEarly();
+    }
+
     boolean wasDeniedConnection(Object bean, Throwable thrown) {
         UnitOfWork work = this.unit;
         return work != null && work.wasDeniedConnection(bean, thrown);

@@ -91,7 +91,10 @@ public final class Callee {
         }
 
         CallResult threw(Throwable thrown) {
-            String declared = (this.target == null) ? null
+            // A business exception would make the caller believe that nothing has
+            // changed.
+            boolean committed = this.ticket.hasCommittedEarly();
+            String declared = (this.target == null || committed) ? null
                     : DeclaredExceptions.write(thrown, DeclaredExceptions.of(this.target.method()), this.json);
             if (declared == null || !this.expectsDeclared) {
                 CallFailures.log(this.key, this.method, thrown);
@@ -99,7 +102,9 @@ public final class Callee {
             }
             this.ticket.rollBack(declared != null);
             return finish(new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
-                    "the call threw " + FailureText.withCauses(thrown), thrown.getClass().getName(), declared)));
+                    (committed ? "the method lacks @Transactional, so its changes were already committed when it threw "
+                            : "the call threw ") + FailureText.withCauses(thrown),
+                    thrown.getClass().getName(), declared)));
         }
 
         /**

@@ -1,5 +1,6 @@
 package io.processhub.internal.message;
 
+import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +13,7 @@ import io.processhub.internal.runtime.MessageChange;
 import io.processhub.internal.runtime.StoredMessage;
 import io.processhub.internal.runtime.TransactionalStore;
 
+import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -52,12 +54,12 @@ final class CallerTransaction implements TransactionSynchronization {
      * Return the sender of the current transaction's messages, which keep their order.
      */
     static String sender(MessageDelivery delivery) {
-        return TransactionParticipant.isTransactionActive() ? current(delivery).sender : newSender();
+        return isOpen() ? current(delivery).sender : newSender();
     }
 
     /** Apply a change in the current transaction, or commit it if there is none. */
     static void add(MessageChange change, MessageDelivery delivery) {
-        if (!TransactionParticipant.isTransactionActive()) {
+        if (!isOpen()) {
             delivery.commit(List.of(change));
             return;
         }
@@ -67,6 +69,27 @@ final class CallerTransaction implements TransactionSynchronization {
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
                 && transaction.receivers.size() < MAX_NOTIFIED) {
             transaction.receivers.add(message.receiver());
+        }
+    }
+
+    /**
+     * Spring reports a transaction during its {@code afterCommit} callbacks, when JPA has
+     * already restored auto-commit.
+     */
+    private static boolean isOpen() {
+        return TransactionParticipant.isTransactionActive() && TransactionSynchronizationManager.getResourceMap()
+            .values()
+            .stream()
+            .noneMatch((bound) -> bound instanceof ConnectionHolder holder && !holder.isSynchronizedWithTransaction()
+                    && isAutoCommit(holder));
+    }
+
+    private static boolean isAutoCommit(ConnectionHolder holder) {
+        try {
+            return holder.getConnection().getAutoCommit();
+        }
+        catch (SQLException ex) {
+            throw new DataAccessResourceFailureException("The connection of the current transaction is closed", ex);
         }
     }
 

@@ -359,6 +359,13 @@ public final class UnitOfWork {
     }
 
     void committed(CallTransaction.Changes changes) {
+        if (this.transaction.hasCommittedEarly()
+                && this.child.warnings().add("early " + this.child.type() + " " + this.method)) {
+            log.warn(
+                    "Child {} made changes in {} before a Spring transaction began, such as that of a repository method. That transaction has committed them, so a later exception cannot undo them."
+                            + " Annotate the method with @Transactional. This is logged once per method.",
+                    this.child.key(), this.method);
+        }
         if (this.copy != null) {
             this.copy.committed(changes);
         }

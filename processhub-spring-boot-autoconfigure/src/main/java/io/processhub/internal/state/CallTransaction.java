@@ -58,6 +58,8 @@ public final class CallTransaction {
 
     private boolean split;
 
+    private boolean committedEarly;
+
     /**
      * Whether the message has been replaced by a dead letter, which the end of the call
      * removes.
@@ -180,7 +182,7 @@ public final class CallTransaction {
             throw new ChildStateException(this.child,
                     "the change cannot be part of the current Spring transaction, because " + obstacle + ".", null);
         }
-        this.split |= this.triggerRecorded;
+        this.split |= this.triggerRecorded && !this.returned;
     }
 
     private boolean hasPending() {
@@ -270,7 +272,9 @@ public final class CallTransaction {
     }
 
     public void committed() {
-        boolean carried = this.scopes.pop().carriesChanges;
+        Scope scope = this.scopes.pop();
+        boolean carried = scope.carriesChanges;
+        this.committedEarly |= carried && !scope.start.equals(Mark.EMPTY);
         if (carried && isInScope()) {
             restore(Mark.EMPTY);
         }
@@ -386,6 +390,14 @@ public final class CallTransaction {
      */
     public boolean isSplit() {
         return this.split;
+    }
+
+    /**
+     * Return whether a transaction, such as a repository's own, has committed changes
+     * that were made before it began.
+     */
+    public boolean hasCommittedEarly() {
+        return this.committedEarly;
     }
 
 }

@@ -151,7 +151,7 @@ public final class StateCodec {
                 return this.serializer.deserialize(bytes, type);
             }
             Map<Class<?>, Set<String>> unknown = new LinkedHashMap<>();
-            Object state = json.deserialize(bytes, type,
+            Object state = json.deserialize(bytes, type, strict,
                     (owner, name) -> unknown.computeIfAbsent(owner, (_) -> new TreeSet<>()).add(name));
             unknown.forEach((owner, names) -> {
                 if (strict) {

@@ -86,14 +86,18 @@ class EntityFaultsJvmTest {
             this.bank.start();
             ledger.awaitProgress("a kill of all members");
         }
-        // A checkpoint is acknowledged while the database is down, and dies with its
+        // A checkpoint is acknowledged while the database rejects it, and dies with its
         // member.
         Ledger control = new Ledger("checkpoint-wallet");
         this.bank.forEach(0, 3, (client, wallet) -> control.deposit(client, wallet, "before", 1));
-        this.bank.postgres.kill();
+        this.bank.jdbc.execute(
+                "alter table PROCESSHUB_ENTITY add constraint outage check (child_key not like '@entity/checkpoint-wallet/%') not valid");
         this.bank.forEach(0, 3, (client, wallet) -> control.deposit(client, wallet, "during", 1));
+        this.bank.postgres.kill();
         this.bank.kill(0, 1, 2);
         this.bank.postgres.restart();
+        eventually().ignoreExceptions()
+            .untilAsserted(() -> this.bank.jdbc.execute("alter table PROCESSHUB_ENTITY drop constraint outage"));
         this.bank.start();
         ledger.awaitProgress("a kill of the database and all members");
         running.set(false);

@@ -114,6 +114,7 @@ abstract class QueryContract {
     void replacementIsValidatedAndConditional(String type) throws Refused {
         Handle account = holding(type, "replaced", 1);
         assertThat(replace(account, "{\"amounts\":[1]}", "{\"amonts\":[5]}")).isEqualTo(Outcome.INVALID);
+        assertThat(replace(account, "{\"amounts\":[1]}", "{\"amounts\":[5.75]}")).isEqualTo(Outcome.INVALID);
         assertThat(replace(account, "{\"amounts\":[0]}", "{\"amounts\":[5]}")).isEqualTo(Outcome.CHANGED);
         assertThat(replace(account, "{\"amounts\":[1]}", "\ufeff{ \"amounts\": [7] }\r\n")).isEqualTo(Outcome.DONE);
         account.assertState(7L);

@@ -373,4 +373,15 @@ abstract class TransactionContract {
         })).awaitState(2L);
     }
 
+    @Test
+    void rejectionAfterARepositorysOwnCommitIsNotReportedAsABusinessException() {
+        Handle account = this.cluster.create("durable");
+        assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> account.call().plain(script((a) -> {
+            a.add(1);
+            a.transaction(Propagation.REQUIRED, (_) -> a.insert(1));
+            throw new Refused();
+        }))).withMessageContaining("already committed");
+        account.assertBooked(1L);
+    }
+
 }
