@@ -185,6 +185,14 @@ public class JvmCluster implements AutoCloseable {
         }
     }
 
+    /** Send one command that may take long on a busy machine. */
+    public @Nullable String sendAndWait(int member, String command) {
+        try (Client client = new Client(member)) {
+            client.timeout = TIMEOUT;
+            return client.tryOnce(command);
+        }
+    }
+
     public long ask(int member, String command) {
         return Long.parseLong(Objects.requireNonNull(send(member, command)));
     }
@@ -218,6 +226,8 @@ public class JvmCluster implements AutoCloseable {
     /** A client that behaves like one behind a load balancer. */
     public final class Client implements AutoCloseable {
 
+        private Duration timeout = Duration.ofSeconds(11);
+
         private int member;
 
         private @Nullable Socket socket;
@@ -250,7 +260,7 @@ public class JvmCluster implements AutoCloseable {
                 if (this.socket == null || this.in == null) {
                     this.socket = new Socket(InetAddress.getLoopbackAddress(), commandPort(this.member));
                     this.socket.setTcpNoDelay(true);
-                    this.socket.setSoTimeout(11_000);
+                    this.socket.setSoTimeout((int) this.timeout.toMillis());
                     this.in = new BufferedReader(
                             new InputStreamReader(this.socket.getInputStream(), StandardCharsets.UTF_8));
                 }

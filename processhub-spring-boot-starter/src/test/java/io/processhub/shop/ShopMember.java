@@ -1,6 +1,7 @@
 package io.processhub.shop;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.Phaser;
 
 import io.processhub.CallOptions;
@@ -45,9 +46,12 @@ final class ShopMember {
             case "deposit-in-transaction" -> {
                 return transactions.execute((_) -> {
                     holders.arriveAndAwaitAdvance();
-                    String reply = deposit(hub, words);
+                    // Without a spare connection, this fails long before its timeout.
+                    hub.client(Shop.DepositApi.class, words[1],
+                            CallOptions.idempotent(words[2]).withTimeout(Duration.ofMinutes(2)))
+                        .deposit(Long.parseLong(words[3]), null);
                     holders.arriveAndAwaitAdvance();
-                    return reply;
+                    return "ok";
                 });
             }
             case "transfer" -> hub.client(Shop.WalletApi.class, words[1], CallOptions.idempotent(words[2]))

@@ -233,7 +233,7 @@ final class ShopScenario implements AutoCloseable {
     private void exhaustPool() {
         List<CompletableFuture<@Nullable String>> replies = IntStream.range(0, 3 * ShopMember.POOL_SIZE)
             .mapToObj((i) -> CompletableFuture.supplyAsync(
-                    () -> this.cluster.send(0, "deposit-in-transaction " + wallet(2 * i) + " exhausted 1"),
+                    () -> this.cluster.sendAndWait(0, "deposit-in-transaction " + wallet(2 * i) + " exhausted 1"),
                     Thread::startVirtualThread))
             .toList();
         assertThat(replies).map(CompletableFuture::join).containsOnly("ok");

@@ -655,6 +655,10 @@ public final class Incarnation implements TimedChild {
         if (suppressed != null) {
             log.warn("Entity {} could not be activated; its waiting calls fail{}", key(), suppressed, ex);
         }
+        this.host.timers()
+            .failedActivation()
+            .record("Entity " + key()
+                    + " could not be activated. The log and the dashboard's Entities view show the cause.");
         state().discardBean();
         state().recordError("activation", ex);
         List<IncomingCall> calls = this.mailbox.closeAfterFirstCall(FIRST_CALL);

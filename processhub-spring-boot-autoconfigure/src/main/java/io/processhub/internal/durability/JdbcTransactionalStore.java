@@ -30,8 +30,8 @@ import io.processhub.internal.runtime.TransactionalStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.jdbc.UncategorizedSQLException;
-import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 
 /** Commits rows of the entity, key and message tables together. */
 public final class JdbcTransactionalStore implements TransactionalStore {
@@ -248,8 +248,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private static RuntimeException translate(SQLException failure) {
         String task = "Writing to the ProcessHub tables";
-        RuntimeException known = new SQLExceptionSubclassTranslator().translate(task, null, failure);
-        return (known != null) ? known : new UncategorizedSQLException(task, null, failure);
+        return (SqlFailure.of(failure) == SqlFailure.REJECTED) ? new UncategorizedSQLException(task, null, failure)
+                : new TransientDataAccessResourceException(task + " failed: " + failure.getMessage(), failure);
     }
 
     private final class Shared implements SharedTransaction {

@@ -1,12 +1,12 @@
 package io.processhub.internal.entity;
 
-import java.time.Duration;
 import java.util.List;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogRateLimiter;
+import io.processhub.internal.runtime.RecentFailure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -18,17 +18,12 @@ final class AlarmFailures {
 
     private static final Logger log = EscapingLogger.of(AlarmTimer.class);
 
-    private static final long RECENT = Duration.ofMinutes(2).toNanos();
-
     private final LogRateLimiter limiter = new LogRateLimiter();
 
-    private volatile @Nullable String last;
-
-    private volatile long lastAt;
+    private final RecentFailure last = new RecentFailure();
 
     void report(ChildKey key, String type, Throwable failure) {
-        this.lastAt = System.nanoTime();
-        this.last = key + ": " + FailureText.withRoot(failure);
+        this.last.record(key + ": " + FailureText.withRoot(failure));
         String suppressed = this.limiter.next(List.of(type, failure.getClass()), System.nanoTime());
         if (suppressed != null) {
             log.warn("The alarm of child {} failed; it is retried after a delay that grows from 1 s to 1 min{}.", key,
@@ -37,7 +32,7 @@ final class AlarmFailures {
     }
 
     @Nullable String recent() {
-        return (System.nanoTime() - this.lastAt < RECENT) ? this.last : null;
+        return this.last.get();
     }
 
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.runtime.RecentFailure;
 import io.processhub.internal.state.EntitySettings;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,8 @@ public final class ChildTimers implements Runnable {
     private final Map<TimedChild, Passivation> entities = new ConcurrentHashMap<>();
 
     private final AlarmDispatcher dispatcher;
+
+    private final RecentFailure failedActivation = new RecentFailure();
 
     private final AlarmFailures failures = new AlarmFailures();
 
@@ -72,6 +75,10 @@ public final class ChildTimers implements Runnable {
 
     public int activeEntities() {
         return this.entities.size();
+    }
+
+    public RecentFailure failedActivation() {
+        return this.failedActivation;
     }
 
     /** Return the condition of the alarms of this member's children. */

@@ -620,7 +620,8 @@ final class HubRun {
         this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count));
         return new Vitals(this.loop.lag(), this.lease.remaining(), this.coordinator.registry().synchronizer().repairs(),
                 this.coordinator.arbiterFailure(), this.arbitrated, stalled, this.store.durableWrites(),
-                this.entities.alarms().plus(this.childTimers.alarms()), this.messagePoller.backlog());
+                this.entities.alarms().plus(this.childTimers.alarms()), this.messagePoller.backlog(),
+                this.childTimers.failedActivation().get());
     }
 
     /** Routes the messages and membership changes of the cluster. Never blocks. */

@@ -27,10 +27,12 @@ import org.jspecify.annotations.Nullable;
  * @param writes the condition of this member's writes to durable storage
  * @param alarms the condition of the alarms for which this member is responsible
  * @param messages the backlog of the whole hub
+ * @param failedActivation describes a recent failure to activate an entity, or is
+ * {@code null}
  */
 public record Vitals(Duration loopLag, @Nullable Duration leaseRemaining, long repairs, @Nullable String arbiterFailure,
         boolean arbitrated, Map<String, Integer> stalled, WriteMonitor.Status writes, AlarmStatus alarms,
-        MessageStore.Backlog messages) {
+        MessageStore.Backlog messages, @Nullable String failedActivation) {
 
     /** The IDs of the things that a stalled child can be waiting for. */
     public static final List<String> STALL_STEPS = Stream.of(StallStep.values()).map(StallStep::id).toList();

@@ -134,6 +134,11 @@ final class CallTicket {
         return work != null && work.transaction().hasCommittedEarly();
     }
 
+    boolean isWriteFailure(Throwable thrown) {
+        UnitOfWork work = this.unit;
+        return work != null && work.isWriteFailure(thrown);
+    }
+
     boolean wasDeniedConnection(Object bean, Throwable thrown) {
         UnitOfWork work = this.unit;
         return work != null && work.wasDeniedConnection(bean, thrown);

@@ -177,10 +177,11 @@ public final class Callee {
         }
         catch (Throwable ex) {
             CallResult failure = failed(outcome, ex, invoked);
-            if (ex instanceof InterruptedException && call.replies() instanceof MessageAttempt attempt) {
+            if ((ex instanceof InterruptedException || ticket.isWriteFailure(ex))
+                    && call.replies() instanceof MessageAttempt attempt) {
                 // Count the attempt, because a message that always hangs must not stay
                 // first in its inbox.
-                attempt.end(MessageAttempt.Verdict.FAILED, "the method was interrupted");
+                attempt.end(MessageAttempt.Verdict.FAILED, FailureText.of(ex));
             }
             call.reply(failure);
             return ex;
@@ -237,6 +238,12 @@ public final class Callee {
             outcome.ticket().rollBack(false);
             return outcome.finish(CallResult.Failed.of(Reason.OVERLOADED,
                     "the call was not executed: " + FailureText.withCauses(thrown)));
+        }
+        if (outcome.ticket().isWriteFailure(thrown)) {
+            CallFailures.log(outcome.key(), outcome.method(), thrown);
+            outcome.ticket().rollBack(false);
+            return outcome.finish(CallResult.Failed.of(Reason.CHILD_STOPPED,
+                    "the transaction was rolled back: " + thrown.getMessage()));
         }
         if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
             outcome.ticket().rollBack(false);

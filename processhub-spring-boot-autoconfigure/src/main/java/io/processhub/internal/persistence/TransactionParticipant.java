@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.dao.TransientDataAccessException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
@@ -284,7 +285,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
             connectIfNeeded();
         }
         CallTransaction.Changes prepared = this.unit.transaction().prepare(this.unit.continuesAfterCommit());
-        if (this.shared != null && !write(this.shared, prepared)) {
+        if (this.shared != null && !tryToWrite(this.shared, prepared)) {
             String problem = "this instance has been replaced, or its message has been canceled";
             if (this.child.isOwned()) {
                 this.child.abandon(problem);
@@ -293,6 +294,16 @@ public final class TransactionParticipant implements TransactionSynchronization 
                     null);
         }
         this.changes = prepared;
+    }
+
+    private boolean tryToWrite(SharedTransaction transaction, CallTransaction.Changes prepared) {
+        try {
+            return write(transaction, prepared);
+        }
+        catch (TransientDataAccessException ex) {
+            this.unit.writeFailed(ex);
+            throw ex;
+        }
     }
 
     private boolean write(SharedTransaction transaction, CallTransaction.Changes prepared) {

@@ -59,6 +59,8 @@ public final class UnitOfWork {
 
     private boolean undone;
 
+    private @Nullable Throwable writeFailure;
+
     private final List<Consumer<@Nullable Throwable>> endActions = new ArrayList<>(0);
 
     private boolean inMethod;
@@ -229,6 +231,18 @@ public final class UnitOfWork {
         this.inMethod = true;
         this.entered = true;
         return outermost;
+    }
+
+    void writeFailed(Throwable failure) {
+        this.writeFailure = failure;
+    }
+
+    /**
+     * Return whether an exception is a temporary failure of the hub's own write, after
+     * which the call can be repeated.
+     */
+    public boolean isWriteFailure(Throwable thrown) {
+        return thrown == this.writeFailure && !this.transaction.hasCommitted();
     }
 
     void leave() {

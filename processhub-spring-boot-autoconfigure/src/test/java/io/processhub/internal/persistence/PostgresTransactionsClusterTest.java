@@ -1,12 +1,19 @@
 package io.processhub.internal.persistence;
 
+import java.sql.Connection;
+import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.sql.DataSource;
 
 import io.processhub.ChildCallException;
 import io.processhub.internal.persistence.Accounts.Refused;
 import io.processhub.support.PostgresServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.support.JdbcUtils;
 
 import static io.processhub.internal.persistence.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -73,6 +80,25 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
             a.hub().send(account.message((same) -> same.add(2)));
         }));
         account.awaitState(1L, 2L);
+    }
+
+    @Test
+    void keyedCallIsRetriedWhileItsRowIsLocked() throws Exception {
+        AccountCluster.Handle account = this.cluster.create("durable");
+        account.call().amounts();
+        AtomicInteger attempts = new AtomicInteger();
+        try (Connection blocker = this.cluster.bean(DataSource.class).getConnection();
+                Statement sql = blocker.createStatement()) {
+            blocker.setAutoCommit(false);
+            sql.execute("select 1 from PROCESSHUB_ENTITY where child_key = '" + account.id() + "' for update");
+            account.keyed("k").transactional(script((a) -> {
+                a.book(1);
+                if (attempts.incrementAndGet() == 2) {
+                    JdbcUtils.closeConnection(blocker);
+                }
+            }));
+        }
+        account.assertBooked(1L);
     }
 
 }

@@ -131,6 +131,9 @@ abstract class QueryContract {
                     content.getBytes(StandardCharsets.UTF_8), account.id());
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(account.call()::amounts)
             .matches(ChildCallException::wasNotExecuted);
+        assertThat(this.cluster.kit().members())
+            .anyMatch((member) -> String.valueOf(member.bean(LocalHub.class).vitals().failedActivation())
+                .contains(account.id()));
         assertThat(this.hub.entities("durable", Entries.class).list(account.entityId(), null, 1).entities())
             .singleElement()
             .matches((item) -> item.problem() != null);

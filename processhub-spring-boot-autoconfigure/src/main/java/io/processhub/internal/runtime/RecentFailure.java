@@ -1,0 +1,28 @@
+package io.processhub.internal.runtime;
+
+import java.time.Duration;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the latest failure of some kind for two minutes, for the health details.
+ * Thread-safe.
+ */
+public final class RecentFailure {
+
+    private static final long RECENT = Duration.ofMinutes(2).toNanos();
+
+    private volatile @Nullable String last;
+
+    private volatile long lastAt;
+
+    public void record(String description) {
+        this.lastAt = System.nanoTime();
+        this.last = description;
+    }
+
+    public @Nullable String get() {
+        return (System.nanoTime() - this.lastAt < RECENT) ? this.last : null;
+    }
+
+}
