@@ -122,7 +122,7 @@ class MillionRowsTest {
         jdbc.execute("create table thousand (i bigint)");
         jdbc.execute("insert into thousand values "
                 + IntStream.range(0, 1000).mapToObj((i) -> "(" + i + ")").collect(Collectors.joining(",")));
-        String million = " from (select 1000000 + a.i * 1000 + b.i as n from thousand a, thousand b) numbers order by n";
+        String million = " from (select 1000000 + a.i * 1000 + b.i as n from thousand a, thousand b) numbers order by numbers.n";
         jdbc.execute(
                 "insert into PROCESSHUB_ENTITY select 'hub', concat('k', n), 1, 1, 'state', mod(n * 7919, 1000000) * 86, null, 1"
                         + million);
