@@ -128,7 +128,8 @@ final class ShopScenario implements AutoCloseable {
         Thread.sleep(Duration.ofSeconds(this.size.full() ? 15 : 0));
         startDatabase.run();
         awaitProgress("a database restart");
-        if (this.size.full()) {
+        // With two members, repeated kills would quarantine the copier.
+        if (this.size.full() && this.size.members() > 2) {
             for (Kind point : List.of(Kind.BEFORE_WRITE, Kind.AFTER_COMMIT)) {
                 kill(point);
                 this.cluster.start();
