@@ -340,7 +340,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Sizes the number of test JVMs to the machine. Surefire's own "1.5C" has no upper limit, so it could exhaust the memory of
+      <!-- Sizes the number of test JVMs to the machine. Surefire's own "2C" has no upper limit, so it could exhaust the memory of
            a machine with many cores. -DforkCount overrides the result. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
  */
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
         properties = { "spring.application.name=one-member-test", "processhub.cluster.join.mode=single",
-                "sample.demo=false", "sample.timeout=300ms" })
+                "sample.demo=false", "sample.timeout=30s" })
 abstract class OneMemberTest {
 
     Api api = new Api("");

@@ -25,6 +25,7 @@ import io.processhub.support.TwoHubsApplication;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.ConfigurableApplicationContext;
@@ -131,6 +132,7 @@ class SeveralHubsContextClusterTest {
         assertThat(application.getBean(HubLifecycle.class).isRunning()).isTrue();
     }
 
+    @Tag("extended")
     @Test
     void hubOnTwoOfThreeMembersIsIndependentOfThirdMember() {
         String[] quorum = { "processhub.hubs.games.partition-tolerance.strategy=majority-quorum" };

@@ -54,6 +54,7 @@ class QuorumSimulationTest {
         play(SEEDS / 5, (seed) -> Chaos.withPartialPartitions(seed, tolerance));
     }
 
+    @Tag("extended")
     @Test
     void everyChildRunsAgainAfterStarvedMembersMerge() {
         play(SEEDS, (seed) -> Chaos.starving(seed, new MajorityQuorum(5, true)));
