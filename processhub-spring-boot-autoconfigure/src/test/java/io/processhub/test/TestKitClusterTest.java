@@ -12,6 +12,7 @@ import com.hazelcast.core.Hazelcast;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.support.SleepingChild;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -98,6 +99,7 @@ class TestKitClusterTest {
         assertThatIllegalArgumentException().isThrownBy(() -> cluster(6)).withMessageStartingWith("members: 6");
     }
 
+    @Tag("extended")
     @Test
     void primaryHubIsAwaitedWhenThereAreSeveral() {
         try (ClusterTestKit cluster = cluster(1, "spring.config.location=classpath:large-hubs.yml",

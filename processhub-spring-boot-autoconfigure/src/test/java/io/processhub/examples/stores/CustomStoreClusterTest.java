@@ -22,6 +22,7 @@ import io.processhub.runtime.StoredState;
 import io.processhub.support.TestCluster;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -90,6 +91,7 @@ class CustomStoreClusterTest {
         assertThat(states.load(ChildKey.of("a"))).isNotNull();
     }
 
+    @Tag("extended")
     @Test
     void eachHubUsesTheStoresWithItsQualifier() {
         this.runner

@@ -78,6 +78,7 @@ class DiscoveryJoinClusterTest {
                 prefix + "metadata.processhub.hazelcast.port=" + this.ports.get(index).port() };
     }
 
+    @Tag("extended")
     @Test
     void childrenWaitUntilRegistryListsBothMembers() {
         startAll(2, Late.class, "processhub.cluster.join.mode=discovery-client");

@@ -36,6 +36,7 @@ import io.processhub.support.TestApplications;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -228,6 +229,7 @@ class OrderlyStopClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void aLostLeaseInterruptsIoAtOnceEvenDuringAnOrderlyStop() throws Exception {
         String[] properties = { "processhub.partition-tolerance.strategy=static-quorum",

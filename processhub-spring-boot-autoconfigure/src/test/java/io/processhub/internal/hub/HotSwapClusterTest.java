@@ -134,6 +134,7 @@ class HotSwapClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void withoutHandoverOneCopyOfEachIsLeftAfterEveryJoin() throws Exception {
         int children = 500;

@@ -40,6 +40,7 @@ import io.processhub.support.TestCluster;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
 import io.processhub.test.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -186,6 +187,7 @@ class PauseClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void childWhoseStateCannotBeSavedKeepsRunningUntilItCan() {
         try (ClusterTestKit cluster = kit().start(1)) {

@@ -22,6 +22,7 @@ import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -163,6 +164,7 @@ class SingleMemberClusterTest {
     }
 
     /** Uses its own hub because it stops the hub. */
+    @Tag("extended")
     @Test
     void hubStopsEvenIfChildIsStuck() throws Exception {
         try (TestHubs hubs = new TestHubs()) {

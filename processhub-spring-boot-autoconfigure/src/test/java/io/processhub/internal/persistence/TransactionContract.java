@@ -24,6 +24,7 @@ import io.processhub.internal.persistence.AccountCluster.Handle;
 import io.processhub.internal.persistence.Accounts.Refused;
 import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.support.H2Databases;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -303,6 +304,7 @@ abstract class TransactionContract {
         account.call().plain(script((a) -> assertThat(a.child().alarm()).isEmpty()));
     }
 
+    @Tag("extended")
     @Test
     void keyOutlastsManyCallsUntilItExpiresOrItsEntityIsDeleted() throws Refused {
         Handle account = this.cluster.create("durable");

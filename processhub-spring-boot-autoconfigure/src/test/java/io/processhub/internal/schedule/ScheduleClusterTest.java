@@ -244,6 +244,7 @@ class ScheduleClusterTest {
         await().until(() -> current.hub().children().isEmpty());
     }
 
+    @Tag("extended")
     @Test
     void lastRunSurvivesARestartOfAllMembersWithDurability() {
         this.cluster

@@ -24,6 +24,7 @@ import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -57,6 +58,7 @@ class ReplicationSimulationTest {
                 .map((factor) -> arguments(tolerance, new Replication(factor, model, Signal.NONE)))));
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @MethodSource("tolerances")
     void childrenThatFailOnTheirOwnerAreRelocatedAndNeverRunTwice(PartitionToleranceStrategy tolerance) {
