@@ -25,6 +25,7 @@ import io.processhub.internal.hazelcast.LocalMembers;
 import io.processhub.internal.hazelcast.MemberLogFilter;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hazelcast.WireFactory;
+import io.processhub.internal.hazelcast.bridge.InitialLoadService;
 import io.processhub.internal.hazelcast.bridge.SteadyClock;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
@@ -155,6 +156,7 @@ public final class HazelcastConfigs {
     public static Config store(Config config, String hubId, RegistryStore store) {
         MapConfig map = mapOf(config, registryName(hubId));
         if (!map.getMapStoreConfig().isEnabled()) {
+            InitialLoadService.register(config, map.getName());
             config.addMapConfig(map.setMapStoreConfig(new MapStoreConfig().setEnabled(true)
                 .setImplementation(new RegistryMapStore(store))
                 .setWriteDelaySeconds(0)
@@ -177,6 +179,7 @@ public final class HazelcastConfigs {
     public static Config store(Config config, String hubId, DurableStates states, Duration delay) {
         MapConfig map = mapOf(config, statesName(hubId));
         if (!map.getMapStoreConfig().isEnabled()) {
+            InitialLoadService.register(config, map.getName());
             ShutdownFlush last = new ShutdownFlush(ShutdownFlush.DEFAULT_TIMEOUT);
             config.addListenerConfig(new ListenerConfig(last));
             config.addMapConfig(map.setMapStoreConfig(new MapStoreConfig().setEnabled(true)
@@ -271,7 +274,7 @@ public final class HazelcastConfigs {
             .setProperty("hazelcast.invocation.retry.pause.millis", "50")
             // Wait only briefly for a backup, because a backup is never acknowledged
             // while its partition migrates. By default the caller, possibly a moving
-            // child, would wait 5 s.
+            // child, would wait 5 s. Hazelcast checks this timeout once per second.
             .setProperty("hazelcast.operation.backup.timeout.millis", "100")
             // If the migration of a partition is interrupted, the partition rejects all
             // calls until this timeout expires (5 minutes by default). A short timeout is

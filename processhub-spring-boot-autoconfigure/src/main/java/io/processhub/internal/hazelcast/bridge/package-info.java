@@ -19,6 +19,8 @@
  * <li>{@link MapOperations} and {@link StateBatch} run entry processors. The public API
  * does not wait for the backups of a batch, and with one or two CPUs it starts a platform
  * thread for each response.</li>
+ * <li>{@link InitialLoadService} is a Hazelcast service. The public API cannot turn off
+ * the initial load of a map with a store.</li>
  * <li>{@link SteadyClock} extends Hazelcast's clock, which has no public interface.</li>
  * <li>{@link HazelcastInternals} reads Hazelcast's version, parses addresses as Hazelcast
  * does, and recognizes partition threads. There is no public equivalent that works before

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A {@link RegistryMap} that is backed by a Hazelcast map of {@link RegistryBucket}s. An
  * acknowledged write has reached all backups, unless a backup missed Hazelcast's backup
- * timeout (0.1 s on members that ProcessHub starts). Writes that split-brain protection
- * rejects are retried briefly, because the protection is evaluated only once per
- * heartbeat.
+ * timeout (0.1 to 1.1 s on members that ProcessHub starts). Writes that split-brain
+ * protection rejects are retried briefly, because the protection is evaluated only once
+ * per heartbeat.
  * <p>
  * This class is thread-safe. Stages may complete on Hazelcast's threads, so dependent
  * actions must be short and must not block.

@@ -197,18 +197,20 @@ public final class HazelcastStateStore implements StateStore {
         // Send from a short-lived thread instead of the child's thread. Hazelcast keeps 8
         // KB buffers for each thread that serializes, until that thread ends.
         Thread.startVirtualThread(() -> this.map.apply(commands, strict)
-            .whenComplete((states, failure) -> pass(states, asTimeout(failure), answer)));
+            .whenComplete((states, failure) -> pass(states, handleMissedBackup(commands, failure), answer)));
         return answer;
     }
 
     /**
-     * Convert a missing backup acknowledgement to a {@link TimeoutException}, the only
-     * failure that {@link StateQueue} does not retry. A retry would change nothing in the
-     * map, so it would report success without reaching the backup.
+     * Repair the backup if it did not acknowledge a write, and convert the failure to a
+     * {@link TimeoutException}, the only one that {@link StateQueue} does not retry. A
+     * retry would change nothing in the map, so it would report success without reaching
+     * the backup.
      */
-    private static @Nullable Throwable asTimeout(@Nullable Throwable failure) {
+    private @Nullable Throwable handleMissedBackup(List<StateCommand> commands, @Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof IndeterminateOperationStateException) {
+                this.map.repairBackups(commands.stream().map(StateCommand::key).toList());
                 return new TimeoutException("the backup member did not acknowledge the write");
             }
         }

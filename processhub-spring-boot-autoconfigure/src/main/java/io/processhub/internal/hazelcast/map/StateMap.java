@@ -5,11 +5,15 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntConsumer;
 
+import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import com.hazelcast.partition.PartitionService;
@@ -32,6 +36,9 @@ final class StateMap implements EntityCatalog {
     private final HazelcastInstance hazelcast;
 
     private final String name;
+
+    /** The members that are comparing their partitions with the backups. */
+    private final Set<Member> repairing = ConcurrentHashMap.newKeySet();
 
     StateMap(HazelcastInstance hazelcast, String name) {
         this.hazelcast = hazelcast;
@@ -56,6 +63,34 @@ final class StateMap implements EntityCatalog {
             // Return the failure instead of throwing it, because the next batch is sent
             // only when the returned stage completes.
             return CompletableFuture.failedFuture(ex);
+        }
+    }
+
+    /**
+     * Make the members that store the given states update their backups, in the
+     * background. After one failed write, a backup ignores all further writes until it is
+     * updated, which Hazelcast would do only every 30 s.
+     */
+    void repairBackups(List<ChildKey> children) {
+        CompletableFuture.runAsync(() -> {
+            PartitionService partitions = this.hazelcast.getPartitionService();
+            children.stream()
+                .map((child) -> partitions.getPartition(new StateKey(child)).getOwner())
+                .filter(Objects::nonNull)
+                .distinct()
+                .forEach(this::repairBackupsOf);
+        }, Thread::startVirtualThread);
+    }
+
+    private void repairBackupsOf(Member owner) {
+        if (this.repairing.add(owner)) {
+            try {
+                // This check also starts the update of every backup that differs.
+                this.hazelcast.getPartitionService().isMemberSafe(owner);
+            }
+            finally {
+                this.repairing.remove(owner);
+            }
         }
     }
 
