@@ -23,7 +23,14 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.EndpointQualifier;
+import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.server.ServerConnection;
+import com.hazelcast.internal.server.tcp.TcpServerConnection;
+import com.hazelcast.test.Accessors;
 import io.processhub.ChildSpec;
+import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.tls.TlsMembers.Notes;
 import io.processhub.internal.hazelcast.tls.TlsMembers.Starting;
 import io.processhub.support.TestApplications;
@@ -94,6 +101,46 @@ class TlsClusterTest {
             assertThat(recorded.contains("+secret:")).as("the digest of the secret is visible").isEqualTo(!tls);
             this.members.close();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void resetConnectionsDoNotEvictALiveMember(boolean tls) throws IOException {
+        String[] properties = tls ? this.ca.issue("member").writeTo(this.files.resolve("m")) : new String[0];
+        List<Starting> both = List.of(this.members.start(properties), this.members.start(properties));
+        TlsMembers.awaitCluster(both.getFirst(), both.getLast());
+        List<Node> nodes = both.stream()
+            .map((member) -> Accessors.getNode(member.bean(HazelcastInstance.class)))
+            .toList();
+        await().until(() -> HazelcastBackups.areComplete(nodes.getFirst().hazelcastInstance));
+        int version = nodes.getFirst().getClusterService().getMemberListVersion();
+        for (int i = 0; i < 6; i++) {
+            for (ServerConnection connection : List.copyOf(nodes.get(i % 2).getServer().getConnections())) {
+                reset((TcpServerConnection) connection);
+            }
+            await().until(() -> isConnected(nodes.getFirst(), nodes.getLast())
+                    && isConnected(nodes.getLast(), nodes.getFirst()));
+        }
+        assertThat(nodes)
+            .allSatisfy((node) -> assertThat(node.getClusterService().getMemberListVersion()).isEqualTo(version));
+        // A crash of the oldest member is still detected and repaired.
+        nodes.getFirst().hazelcastInstance.getLifecycleService().terminate();
+        await().until(() -> both.getLast().hub().members().size() == 1
+                && HazelcastBackups.areComplete(nodes.getLast().hazelcastInstance));
+    }
+
+    private static void reset(TcpServerConnection connection) {
+        try {
+            connection.getChannel().socket().setSoLinger(true, 0);
+            connection.close(null, new SocketException("Connection reset"));
+        }
+        catch (SocketException ex) {
+            // The other member has already closed this connection.
+        }
+    }
+
+    private static boolean isConnected(Node from, Node to) {
+        return from.getServer().getConnectionManager(EndpointQualifier.MEMBER).get(to.getThisAddress()) != null;
     }
 
     /** The listener passes the requests to a member that does not know the secret. */
