@@ -23,10 +23,16 @@ record FaultReport(String strategy, Fault fault, Verdict verdict, StateVerdict s
         long converged, long took, long errors) {
 
     static final String HEAD = """
-            | strategy | scenario | overlapping calls (monitors) | longest in flight | longest gap | lost | states lost (unreported) | states older | starts | silent after | taken over after | recovered after | errors logged | took |
-            |---|---|---|---|---|---|---|---|---|---|---|---|---|---|
+            | result | strategy | scenario | overlapping calls (monitors) | longest in flight | longest gap | lost | states lost (unreported) | states older | starts | silent after | taken over after | recovered after | errors logged | took |
+            |---|---|---|---|---|---|---|---|---|---|---|---|---|---|---|
             """;
 
+    /** Return the row of a scenario that ended with an exception. */
+    static String abortedRow(String strategy, Fault fault) {
+        return "| ABORTED | " + strategy + " | " + fault.title().replace("|", "\\|") + " |\n";
+    }
+
+    /** Return the cells that follow the result. */
     String row() {
         return Stream
             .of(this.strategy, this.fault.title().replace("|", "\\|"),

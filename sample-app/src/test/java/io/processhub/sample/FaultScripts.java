@@ -162,15 +162,18 @@ final class FaultScripts {
     /**
      * Cut a member off from all members except the oldest until the others run every
      * monitor. The fault then continues for a while, during which the member rediscovers
-     * the cluster through the oldest member.
+     * the cluster through the oldest member. Under {@code divergence}, the member stays
+     * in the cluster and keeps its monitors.
      */
     static Script strand(int age, Duration time) {
         List<Integer> one = List.of(age);
         return (trial) -> {
             trial.split(BlockMode.DROP, List.of(one, except(List.of(0, age))));
-            trial.awaitTakeover(except(one));
-            trial.noteSilence(one);
-            trial.assertRejected(one);
+            if (trial.cluster.needsQuorum()) {
+                trial.awaitTakeover(except(one));
+                trial.noteSilence(one);
+                trial.assertRejected(one);
+            }
             trial.holdUntil(time);
             trial.heal();
         };

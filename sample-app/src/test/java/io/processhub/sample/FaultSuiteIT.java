@@ -79,9 +79,7 @@ class FaultSuiteIT {
     @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("trials")
     void monitorsNeverOverlapAndAllRecover(String strategy, Fault fault) throws Exception {
-        FaultCluster whole = healthyCluster(strategy);
-        FaultReport report = runScenario(whole, strategy, fault);
-        write(report.row(), StandardOpenOption.APPEND);
+        FaultReport report = runScenario(strategy, fault);
         System.out.print(report.details());
         SoftAssertions softly = new SoftAssertions();
         assertRecovered(softly, report);
@@ -94,7 +92,9 @@ class FaultSuiteIT {
         else {
             assertOneAtATime(softly, report);
         }
-        if (!softly.errorsCollected().isEmpty()) {
+        boolean passed = softly.errorsCollected().isEmpty();
+        write((passed ? "| passed " : "| FAILED ") + report.row(), StandardOpenOption.APPEND);
+        if (!passed) {
             stop();
         }
         softly.assertAll();
@@ -103,8 +103,9 @@ class FaultSuiteIT {
     /**
      * Run a scenario. If it aborts, discard the cluster, because its state is unknown.
      */
-    private static FaultReport runScenario(FaultCluster whole, String strategy, Fault fault) throws Exception {
+    private static FaultReport runScenario(String strategy, Fault fault) throws Exception {
         try {
+            FaultCluster whole = healthyCluster(strategy);
             StateCheck states = StateCheck.begin(whole);
             Trial trial = new Trial(whole);
             fault.script().run(trial);
@@ -112,6 +113,7 @@ class FaultSuiteIT {
         }
         catch (Exception | Error ex) {
             stop();
+            write(FaultReport.abortedRow(strategy, fault), StandardOpenOption.APPEND);
             throw ex;
         }
     }
@@ -119,6 +121,7 @@ class FaultSuiteIT {
     private static void assertRecovered(SoftAssertions softly, FaultReport report) {
         softly.assertThat(report.verdict().lost()).as("lost").isEmpty();
         softly.assertThat(report.converged()).as("recovered").isNotEqualTo(Long.MAX_VALUE);
+        softly.assertThat(report.takenOver()).as("taken over").isNotEqualTo(Long.MAX_VALUE);
         if (report.fault().traits().isHarmless()) {
             softly.assertThat(report.verdict().starts()).as("moved or restarted").isEmpty();
         }
@@ -164,14 +167,8 @@ class FaultSuiteIT {
                 "--logging.level.io.processhub.internal.child.ChildThreads=debug");
         cluster = started;
         clusterStrategy = strategy;
-        try {
-            started.start(IntStream.rangeClosed(1, FaultCluster.SIZE).boxed().toList());
-            AwaitDefaults.await().ignoreExceptions().until(started::isHealthy);
-        }
-        catch (RuntimeException | Error ex) {
-            stop();
-            throw ex;
-        }
+        started.start(IntStream.rangeClosed(1, FaultCluster.SIZE).boxed().toList());
+        AwaitDefaults.await().ignoreExceptions().until(started::isHealthy);
         return started;
     }
 
