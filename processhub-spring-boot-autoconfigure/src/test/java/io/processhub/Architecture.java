@@ -76,7 +76,7 @@ final class Architecture {
         Map<String, List<String>> table = new LinkedHashMap<>();
         table.put("", List.of());
         DECISIONS.forEach((name) -> table.put(name, List.of("")));
-        table.put("protocol", List.of("", "restart"));
+        table.put("protocol", List.of("", "distribution", "restart"));
         table.put("quorum", List.of("", "protocol"));
         table.put("registry", List.of("", "distribution", "protocol", "quorum"));
         table.put("coordination", with(DECISIONS, "", "protocol", "quorum", "registry"));

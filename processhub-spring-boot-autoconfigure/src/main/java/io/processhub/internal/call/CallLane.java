@@ -78,6 +78,9 @@ final class CallLane {
 
     private int bounces;
 
+    /** Whether calls have been returned since a batch was last accepted. */
+    private boolean redirected;
+
     private long notBefore;
 
     private @Nullable Claim hint;
@@ -205,8 +208,13 @@ final class CallLane {
         return ++this.bounces % 25 == 0;
     }
 
+    synchronized boolean isRedirected() {
+        return this.redirected;
+    }
+
     synchronized void accepted(long batch) {
         if (this.batchInFlight == batch) {
+            this.redirected = false;
             this.batchInFlight = 0;
             this.hops = 0;
             // Release the key set view, which would keep the batch's arguments reachable.
@@ -237,6 +245,7 @@ final class CallLane {
             this.round = this.numbers.getAsLong();
         }
         this.hint = holder;
+        this.redirected = true;
         hold(reason, System.nanoTime());
         if (holder != null && !holder.member().equals(this.sentTo) && this.hops++ < MAX_REDIRECTS) {
             this.notBefore = System.nanoTime();

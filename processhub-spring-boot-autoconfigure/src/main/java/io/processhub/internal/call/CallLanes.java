@@ -11,6 +11,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
+import io.processhub.MemberId;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.OutgoingCall;
@@ -107,8 +108,19 @@ final class CallLanes implements CallReplies {
         }
     }
 
+    /**
+     * Send the first attempt for a passivated entity to its owner. If that returns the
+     * calls, they wait here for a start request.
+     */
+    private CallRoutes.Route route(ChildKey key, CallLane lane) {
+        CallRoutes.Route route = this.routes.find(key, lane.hint());
+        MemberId owner = (route instanceof CallRoutes.Route.Unknown && !lane.isRedirected())
+                ? this.routes.activatingMember().apply(key) : null;
+        return (owner != null) ? new CallRoutes.Route.To(owner) : route;
+    }
+
     private void step(ChildKey key, CallLane lane, long now) {
-        switch (this.routes.find(key, lane.hint())) {
+        switch (route(key, lane)) {
             case CallRoutes.Route.To to -> {
                 this.registryLookups.remove(key);
                 CallLane.Batch batch = lane.begin(to.member(), now);

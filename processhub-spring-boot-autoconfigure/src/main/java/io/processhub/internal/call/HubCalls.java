@@ -212,11 +212,8 @@ public final class HubCalls implements ChildClient.Caller {
     /** Handle a call message from another member. */
     public void receive(CallMessage message) {
         switch (message) {
-            case CallMessage.Calls calls -> {
-                this.incoming.receive(calls,
-                        new RemoteReplies(new Sender(calls.replyTo()), this.pendingAcks, this.incoming.json()));
-                scheduleSweep();
-            }
+            case CallMessage.Calls calls -> this.incoming.receive(calls,
+                    new RemoteReplies(new Sender(calls.replyTo()), this::acknowledgeSoon, this.incoming.json()));
             case CallMessage.Taken taken -> {
                 this.lanes.accepted(taken.key(), taken.batch(), true);
                 this.lanes.resume(taken.key());
@@ -226,6 +223,11 @@ public final class HubCalls implements ChildClient.Caller {
             case CallMessage.CallResponse answered ->
                 repliesFor(answered.number()).completed(answered.key(), answered.number(), outcome(answered));
         }
+    }
+
+    private void acknowledgeSoon(RemoteReplies replies) {
+        this.pendingAcks.add(replies);
+        scheduleSweep();
     }
 
     private static CallResult outcome(CallMessage.CallResponse answered) {

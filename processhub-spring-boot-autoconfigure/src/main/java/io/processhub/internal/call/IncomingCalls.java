@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -17,6 +19,7 @@ import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +42,8 @@ public final class IncomingCalls {
 
     private final Mailboxes mailboxes;
 
+    private final Function<ChildKey, CompletionStage<?>> activator;
+
     private final ValueJson json;
 
     /**
@@ -49,7 +54,9 @@ public final class IncomingCalls {
 
     private volatile long lastReceived = System.nanoTime() - QUIET.toNanos();
 
-    public IncomingCalls(MemberId self, RegistryView view, Mailboxes mailboxes, ValueJson json) {
+    public IncomingCalls(MemberId self, RegistryView view, Mailboxes mailboxes,
+            Function<ChildKey, CompletionStage<?>> activator, ValueJson json) {
+        this.activator = activator;
         this.json = json;
         this.self = self;
         this.view = view;
@@ -106,11 +113,23 @@ public final class IncomingCalls {
     }
 
     /**
-     * Handle an ordered batch of calls from one caller to one child.
+     * Handle an ordered batch of calls from one caller to one child. A passivated entity
+     * is activated first.
      * @param batch the batch number, which is negative if the calls are for the local
      * replica regardless of its role
      */
     public void receive(MemberId caller, ChildKey key, long batch, long round, List<IncomingCall> calls,
+            CallReplies replies) {
+        if (batch > 0 && ChildTraits.of(key).startsOnDemand() && this.view.find(key).isEmpty()) {
+            // The caller sends no further batch until this one is accepted or returned.
+            this.activator.apply(key).whenComplete((_, _) -> deliver(caller, key, batch, round, calls, replies));
+        }
+        else {
+            deliver(caller, key, batch, round, calls, replies);
+        }
+    }
+
+    private void deliver(MemberId caller, ChildKey key, long batch, long round, List<IncomingCall> calls,
             CallReplies replies) {
         Caller from = new Caller(caller, key);
         ChildMailbox mailbox = this.mailboxes.find(key, batch < 0);

@@ -1,7 +1,6 @@
 package io.processhub.internal.call;
 
 import java.util.List;
-import java.util.Queue;
 import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
@@ -21,7 +20,7 @@ final class RemoteReplies implements CallReplies {
 
     private final Consumer<CallMessage> caller;
 
-    private final Queue<RemoteReplies> pendingAcks;
+    private final Consumer<RemoteReplies> pendingAcks;
 
     private final ValueJson json;
 
@@ -31,11 +30,10 @@ final class RemoteReplies implements CallReplies {
 
     /**
      * Create an instance for one batch.
-     * @param pendingAcks the queue to which this instance adds itself if it defers an
-     * acknowledgment
+     * @param pendingAcks receives this instance if it defers an acknowledgment
      * @param json the JSON codec for replies
      */
-    RemoteReplies(Consumer<CallMessage> caller, Queue<RemoteReplies> pendingAcks, ValueJson json) {
+    RemoteReplies(Consumer<CallMessage> caller, Consumer<RemoteReplies> pendingAcks, ValueJson json) {
         this.json = json;
         this.caller = caller;
         this.pendingAcks = pendingAcks;
@@ -54,7 +52,7 @@ final class RemoteReplies implements CallReplies {
     private synchronized void deferAck(CallMessage.Taken owed) {
         if (!this.settled) {
             this.deferredAck = owed;
-            this.pendingAcks.add(this);
+            this.pendingAcks.accept(this);
         }
     }
 

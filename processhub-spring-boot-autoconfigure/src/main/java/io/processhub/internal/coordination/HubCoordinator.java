@@ -140,6 +140,11 @@ public final class HubCoordinator {
         return this.member.membership().members();
     }
 
+    /** Return the members that accept children. May be called from any thread. */
+    public List<Member> acceptingMembers() {
+        return this.member.membership().up();
+    }
+
     /**
      * Return the quorum status, which determines whether this member may run children.
      * May be called from any thread.

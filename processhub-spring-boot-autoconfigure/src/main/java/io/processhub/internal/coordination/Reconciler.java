@@ -145,7 +145,8 @@ final class Reconciler {
     private void reconcile(ChildKey key) {
         ChildRecord row = this.registry.view().get(key);
         this.moveRequests.reconcile(key, row);
-        if (this.registry.calls().isBusy(key) || this.stops.reconcile(key, row) || this.lateStarts.reconcile(key, row)
+        if (this.registry.calls().isBusy(key) || this.registry.calls().writeDeferred(key)
+                || this.stops.reconcile(key, row) || this.lateStarts.reconcile(key, row)
                 || this.startHandler.reconcile(key, row) || this.registry.updateRequests().reconcile(key)
                 || this.pauses.reconcile(key, row)) {
             return;

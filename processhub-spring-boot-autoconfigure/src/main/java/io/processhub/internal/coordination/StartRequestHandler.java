@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -21,6 +22,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
@@ -59,12 +61,15 @@ final class StartRequestHandler {
 
     private final Roles roles;
 
+    private final Restarts restarts;
+
     private final LeaseTimes times;
 
     private final Map<ChildKey, Deque<Order>> orders = new HashMap<>();
 
     StartRequestHandler(LocalMember member, LocalChildren children, MapCalls calls, QuorumProtocol quorum,
-            StrategyCalls strategies, Roles roles, LeaseTimes times) {
+            StrategyCalls strategies, Roles roles, Restarts restarts, LeaseTimes times) {
+        this.restarts = restarts;
         this.member = member;
         this.children = children;
         this.calls = calls;
@@ -170,7 +175,7 @@ final class StartRequestHandler {
 
     /**
      * Advance the requests for a child.
-     * @return whether a registry command was issued
+     * @return whether a registry command was issued, or the child was started
      */
     boolean reconcile(ChildKey key, @Nullable ChildRecord row) {
         Deque<Order> waiting = this.orders.get(key);
@@ -186,11 +191,36 @@ final class StartRequestHandler {
                 return false;
             }
             else {
-                return call(order, row);
+                return activateWithinRange(order, row) || call(order, row);
             }
         }
         this.orders.remove(key);
         return false;
+    }
+
+    /**
+     * Start an entity without waiting for the voters or the map, and return whether this
+     * member's ranges permit that.
+     */
+    private boolean activateWithinRange(Order first, @Nullable ChildRecord row) {
+        ChildKey key = first.spec.key();
+        if (!ChildTraits.of(key).startsOnDemand() || row != null && !row.isSettled() || this.children.has(key)
+                || this.member.isDraining() || !this.roles.isFenced(Role.ACTIVE) || !this.strategies.usesRanges()
+                || !this.member.membership().self().knows(first.spec.type())) {
+            return false;
+        }
+        long epoch = this.quorum.grants().grantWithinRange(key, (row == null) ? 0 : row.epoch());
+        if (epoch == 0) {
+            return false;
+        }
+        ChildRecord created = this.calls.createLocally(
+                new RegistryCommand.Create(first.spec, first.request, this.member.self(), Role.ACTIVE, epoch, false));
+        this.restarts.start(created, created.claims().getFirst());
+        for (Order order : Objects.requireNonNull(this.orders.remove(key))) {
+            order.confirmed = true;
+            tryRespond(order, created);
+        }
+        return true;
     }
 
     /**

@@ -17,6 +17,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.StopResult;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
@@ -283,10 +284,19 @@ final class StopRequests {
                 stop.holders = holders(row);
                 stop.removedAt = this.member.now();
             }
-            else if (stop.holders == null) {
+            else if (stop.holders == null && !isActivatedSince(row, known)) {
                 notFound(key, stop);
             }
         }
+    }
+
+    /**
+     * Return whether the map still lacks the latest activation of an entity. The removal
+     * is repeated when it has that record.
+     */
+    private static boolean isActivatedSince(@Nullable ChildRecord mapped, @Nullable ChildRecord known) {
+        return mapped != null && known != null && !known.isRemoved() && known.isNewerThan(mapped)
+                && ChildTraits.of(known.key()).startsOnDemand();
     }
 
     /**

@@ -126,6 +126,11 @@ final class StrategyCalls {
         return this.distributionGuard.invoke(() -> this.owners.get().distribution().trustsCaller(), false);
     }
 
+    /** Return whether all entities of a range have the same, single owner. */
+    boolean usesRanges() {
+        return this.owners.get().usesRanges() && copies() == 1;
+    }
+
     /** Return whether ownership depends on the load of the members. */
     boolean usesLoad() {
         return this.distributionGuard.invoke(() -> this.owners.get().distribution().loadSampling() != null, false);

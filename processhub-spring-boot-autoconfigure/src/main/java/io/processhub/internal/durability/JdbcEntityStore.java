@@ -5,10 +5,8 @@ import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcEntityStore implements ConditionalEntityStore {
 
-    private static final String COLUMNS = "hub_id, child_key, epoch, version, content, alarm_at";
+    static final String COLUMNS = "hub_id, child_key, epoch, version, content, alarm_at";
 
     private static final String EXPECTED = "epoch = ? and version between ? and ?";
 
@@ -118,6 +116,22 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         });
     }
 
+    @Override
+    public Map<ChildKey, Entry> raiseEpochs(Map<ChildKey, Long> epochs, long version) {
+        Map<ChildKey, Entry> raised = new HashMap<>();
+        return epochs.isEmpty() ? raised : this.executor.execute((session) -> {
+            if (session.dialect() == Dialect.POSTGRESQL) {
+                for (List<ChildKey> part : session.split(new TreeSet<>(epochs.keySet()), (_) -> 0)) {
+                    session
+                        .update(PostgresEntitySql.raiseEpochs(this.table, this.hubId, part, epochs, version),
+                                (row) -> Map.entry(ChildKey.of(row.getString("child_key")), entry(row)))
+                        .forEach((row) -> raised.put(row.getKey(), row.getValue()));
+                }
+            }
+            return raised;
+        });
+    }
+
     /**
      * Group writes into statements. Concurrent statements that lock rows in the same
      * order cannot deadlock.
@@ -157,12 +171,12 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
      * Return the assignment of the write time. A table from before that column existed
      * gets none.
      */
-    private static Sql writtenAt(List<Replace> rows, String owner) {
+    private static Sql writtenAt(List<Replace> rows) {
         List<Replace> changed = rows.stream().filter((row) -> row.writtenAt() != 0).toList();
         return changed.isEmpty() ? new Sql("")
-                : new Sql(", written_at = case when " + owner + "child_key in (")
+                : new Sql(", written_at = case when child_key in (")
                     .each(changed, "?", ", ", (row) -> List.of(row.key().value()))
-                    .add(") then ? else " + owner + "written_at end", changed.getFirst().writtenAt());
+                    .add(") then ? else written_at end", changed.getFirst().writtenAt());
     }
 
     private static int size(Write write) {
@@ -208,37 +222,15 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             return session.update(replaceInMySql(session.dialect(), rows));
         }
         if (rows.size() > 1) {
-            return session.update(replaceInPostgres(rows));
+            return session.update(PostgresEntitySql.replace(this.table, this.hubId, rows));
         }
         Entry entry = rows.getFirst().entry();
         Expected expected = rows.getFirst().expected();
         session.requireUnlocked(this.table, where(keys(rows)));
         return session.update(new Sql("update " + this.table + " set epoch = ?, version = ?, content = ?, alarm_at = ?",
                 entry.epoch(), entry.version(), content(entry), alarm(entry))
-            .add(writtenAt(rows, ""))
+            .add(writtenAt(rows))
             .add(where(rows.getFirst().key(), expected)));
-    }
-
-    /**
-     * Build an upsert that never inserts, because it selects only rows that it has
-     * locked. Unlike an update with a join, it looks up each row by its key whatever the
-     * table's statistics are.
-     */
-    private Sql replaceInPostgres(List<Replace> rows) {
-        return new Sql("insert into " + this.table + " as e (" + COLUMNS + ") select " + COLUMNS + " from (values ")
-            .each(rows, "(?, ?, ?::bigint, ?::bigint, ?::bytea, ?::bigint, ?::bigint, ?::bigint, ?::bigint)", ", ",
-                    (row) -> {
-                        List<Object> values = new ArrayList<>(values(row.key(), row.entry()));
-                        Collections.addAll(values, row.expected().epoch(), row.expected().minVersion(),
-                                row.expected().maxVersion());
-                        return values;
-                    })
-            .add(") s (" + COLUMNS + ", old_epoch, min_version, max_version), lateral (select 1 from " + this.table
-                    + " t where t.hub_id = s.hub_id and t.child_key = s.child_key and t.epoch = s.old_epoch"
-                    + " and t.version between s.min_version and s.max_version for no key update) matched"
-                    + " on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
-                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at")
-            .add(writtenAt(rows, "e."));
     }
 
     /** The derived table supplies NOWAIT, which an update does not have. */
@@ -254,7 +246,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             .add(perRow(rows, JdbcEntityStore::content))
             .add(", alarm_at = ")
             .add(perRow(rows, JdbcEntityStore::alarm))
-            .add(writtenAt(rows, ""))
+            .add(writtenAt(rows))
             .add(whereExpected(rows, Replace::expected));
     }
 

@@ -8,6 +8,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,6 +157,10 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     public boolean commit(List<Commit> commits) {
         commits.forEach(this::shrinkBeforePurge);
         return this.executor.execute((session) -> {
+            if (writesKeysWithRows(session, commits) && commits.stream()
+                .allMatch((commit) -> commit.attachments().messages().isEmpty() && !commit.attachments().purge())) {
+                return apply(session, commits);
+            }
             session.begin();
             boolean applied = apply(session, commits);
             if (applied) {
@@ -191,13 +196,9 @@ public final class JdbcTransactionalStore implements TransactionalStore {
             }
             changes.addAll(commit.attachments().messages());
         }
-        for (List<Write> part : JdbcEntityStore.statements(session, writes)) {
-            if (!this.states.apply(session, part)) {
-                return false;
-            }
-        }
-        this.keys.put(session, receipts);
-        if (!this.messages.apply(session, changes)) {
+        boolean written = writesKeysWithRows(session, commits) ? writeTogether(session, writes, receipts)
+                : writeInTurn(session, writes, receipts);
+        if (!written || !this.messages.apply(session, changes)) {
             return false;
         }
         for (Commit commit : commits) {
@@ -210,6 +211,35 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 this.messages.deleteOwn(session, commit.child(), commit.write().key());
             }
         }
+        return true;
+    }
+
+    private static boolean writesKeysWithRows(SqlSession session, List<Commit> commits) {
+        return session.dialect() == Dialect.POSTGRESQL
+                && commits.stream().allMatch((commit) -> commit.write() instanceof Replace)
+                && commits.stream().anyMatch((commit) -> !commit.attachments().receipts().isEmpty());
+    }
+
+    private boolean writeTogether(SqlSession session, List<Write> writes, Map<KeyId, Receipt> receipts)
+            throws SQLException {
+        List<Replace> rows = writes.stream()
+            .map(Replace.class::cast)
+            .sorted(Comparator.comparing(Replace::key))
+            .toList();
+        return session
+            .update(PostgresEntitySql.replaceWithKeys(this.entityTable, rows, this.keys, receipts),
+                    (count) -> count.getInt(1))
+            .getFirst() == rows.size();
+    }
+
+    private boolean writeInTurn(SqlSession session, List<Write> writes, Map<KeyId, Receipt> receipts)
+            throws SQLException {
+        for (List<Write> part : JdbcEntityStore.statements(session, writes)) {
+            if (!this.states.apply(session, part)) {
+                return false;
+            }
+        }
+        this.keys.put(session, receipts);
         return true;
     }
 

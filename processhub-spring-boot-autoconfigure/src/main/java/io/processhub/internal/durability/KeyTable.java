@@ -25,7 +25,7 @@ record KeyTable(String table, String hubId, Duration retention) {
 
     private static final int PURGE_SIZE = 1000;
 
-    private String id(KeyId key) {
+    String id(KeyId key) {
         return TextDigest.hex(this.hubId, key.row().value()) + TextDigest.hex(key.key());
     }
 

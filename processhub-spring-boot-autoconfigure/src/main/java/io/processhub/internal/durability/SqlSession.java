@@ -139,6 +139,14 @@ public final class SqlSession {
         return this.inTransaction ? execute(sql, null) : this.guard.commit(() -> execute(sql, null));
     }
 
+    /** Execute a statement that changes rows, and read the rows that it returns. */
+    <T> List<T> update(Sql sql, RowReader<T> reader) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        Commit statement = () -> execute(sql, (row) -> rows.add(reader.read(row)));
+        var _ = this.inTransaction ? statement.send() : this.guard.commit(statement);
+        return rows;
+    }
+
     /**
      * Fail if another transaction has locked one of the rows. A write would wait for that
      * lock and occupy a connection. PostgreSQL needs no check, because its lock timeout

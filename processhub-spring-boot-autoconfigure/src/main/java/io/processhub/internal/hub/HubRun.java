@@ -44,9 +44,11 @@ import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -218,12 +220,13 @@ final class HubRun {
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
         this.entities = new Entities(self.id(), this.coordinator::members, this.view, this.requests::activate, types,
                 states);
-        IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, types.json());
+        IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, this.entities::activate,
+                types.json());
         ChildObserver guardedObserver = new GuardedObserver(
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
         this.calls = new HubCalls(this.hubId,
                 new CallRoutes(self.id(), this.view, this.coordinator::members, () -> this.coordinator.quorum().held(),
-                        this::read, this.entities::activate),
+                        this::read, this.entities::activate, this::activatingMember),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
         this.delivery = new MessageDelivery(self.id(), states, types.json(), this.calls, (key) -> mailbox(key, false));
@@ -279,6 +282,17 @@ final class HubRun {
     /** Return whether this member may activate entities and start schedules. */
     private boolean isReady() {
         return isUpgraded() && this.gate.isOpen() && this.coordinator.quorum().held();
+    }
+
+    private @Nullable MemberId activatingMember(ChildKey key) {
+        if (!ChildTraits.of(key).startsOnDemand() || !this.coordinator.quorum().held()
+                || !this.coordinator.effectiveSettings().strategies().usesRanges()) {
+            return null;
+        }
+        List<Member> owners = this.ownership.distribution()
+            .owners(List.of(EntityKeys.spec(key)), this.coordinator.acceptingMembers(), 1)
+            .getOrDefault(key, List.of());
+        return owners.isEmpty() ? null : owners.getFirst().id();
     }
 
     private CompletionStage<@Nullable ChildRecord> read(ChildKey key) {

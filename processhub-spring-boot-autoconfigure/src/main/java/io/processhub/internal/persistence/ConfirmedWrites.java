@@ -186,13 +186,19 @@ public final class ConfirmedWrites {
 
     /** Start writing the changes that need a confirmation, without waiting for it. */
     public void flush() {
+        flush(false);
+    }
+
+    /** Queue the changes, and return whether the current thread has to send them. */
+    private boolean flush(boolean inline) {
         synchronized (this.lane) {
             byte[] bytes = this.journal.takeStaged();
             if (bytes != null) {
                 this.lane.attach(this.journal.takeAttachments());
                 this.flushedKeys = this.journal.keyCount();
-                this.lane.putForConfirmation(bytes);
+                return this.lane.putForConfirmation(bytes, inline);
             }
+            return false;
         }
     }
 
@@ -216,9 +222,12 @@ public final class ConfirmedWrites {
             this.storedKeys.accumulateAndGet(before, Math::max);
             return;
         }
-        flush();
+        boolean inline = flush(true);
         long keys = this.flushedKeys;
         long awaited = this.lane.required();
+        if (inline) {
+            this.lane.sendInline();
+        }
         beforeWaiting.run();
         String problem = this.lane.awaitConfirmation(awaited, this.timeout);
         // Treat the write as unconfirmed if the lease has expired, because another member

@@ -23,6 +23,8 @@ public final class EffectiveSettings {
 
     private volatile OwnerStrategies strategies;
 
+    private volatile OwnerStrategies withRanges;
+
     /** The settings from which the current strategies were created. */
     private Map<String, String> followed;
 
@@ -40,6 +42,7 @@ public final class EffectiveSettings {
         this.followed = own.values();
         this.ownStrategies = strategies;
         this.strategies = strategies;
+        this.withRanges = strategies.withRanges();
         introduce();
     }
 
@@ -49,7 +52,7 @@ public final class EffectiveSettings {
 
     /** Return the strategies that all members currently use. */
     public OwnerStrategies strategies() {
-        return this.strategies;
+        return (this.member.membership().protocol() >= Message.RANGE_PROTOCOL) ? this.withRanges : this.strategies;
     }
 
     /**
@@ -140,6 +143,7 @@ public final class EffectiveSettings {
         }
         this.followed = theirs;
         this.strategies = theirs.equals(this.own.values()) ? this.ownStrategies : read(theirs, oldest);
+        this.withRanges = this.strategies.withRanges();
     }
 
     private OwnerStrategies read(Map<String, String> theirs, Member oldest) {

@@ -63,7 +63,7 @@ public final class MembershipView {
 
     private Instant lastArrival = Instant.EPOCH;
 
-    private int protocol;
+    private volatile int protocol;
 
     private final Map<MemberId, MemberProfile> profiles = new HashMap<>();
 

@@ -30,7 +30,13 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * members must not use until all other members support it (see
      * {@link MembershipView#protocol()}).
      */
-    int PROTOCOL = 3;
+    int PROTOCOL = 4;
+
+    /**
+     * The first protocol version in which entities are placed and reserved in
+     * {@link EntityRanges}.
+     */
+    int RANGE_PROTOCOL = 4;
 
     /**
      * The first protocol version with a table of idempotency keys, messages and watches.

@@ -170,8 +170,15 @@ public sealed interface VotingMessage extends Message {
     /**
      * The member for which a child is reserved ({@code null} if the child was released)
      * and the highest epoch granted.
+     *
+     * @param releasedBy the last holder of a released range
      */
-    record Grant(ChildKey key, long epoch, @Nullable MemberId holder) {
+    record Grant(ChildKey key, long epoch, @Nullable MemberId holder, @Nullable MemberId releasedBy) {
+
+        public Grant(ChildKey key, long epoch, @Nullable MemberId holder) {
+            this(key, epoch, holder, null);
+        }
+
     }
 
     /**

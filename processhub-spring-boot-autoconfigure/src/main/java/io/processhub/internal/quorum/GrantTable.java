@@ -7,12 +7,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <em>holder</em>, which is the member for which the child is or was last reserved. A
  * holder proves that it is alive by sending lease requests. Its children may be granted
  * to other members once it has been silent for longer than
- * {@link LeaseTimes#reservationTimeout()}, but never earlier.
+ * {@link LeaseTimes#reservationTimeout()}, but never earlier. The same applies between a
+ * range and each of its entities (see {@link HeldRanges}).
  */
 public final class GrantTable {
 
@@ -30,6 +33,8 @@ public final class GrantTable {
     private final Map<ChildKey, GrantEntry> entries = new LinkedHashMap<>();
 
     private final Map<MemberId, Holder> holders = new LinkedHashMap<>();
+
+    private final GrantOverlaps overlaps = new GrantOverlaps(this.entries);
 
     private long floor;
 
@@ -69,8 +74,10 @@ public final class GrantTable {
         if (request.sequence() > holder(request.requester()).withdrawn) {
             request.grants().forEach((key, epoch) -> {
                 if (!grant(key, epoch, request, now)) {
-                    refused.put(key, new VotingMessage.GrantRejection(Math.max(this.floor, epochOf(key)),
-                            millisLeft(this.entries.get(key), now)));
+                    long highest = Math.max(epochOf(key), this.overlaps.highestEpoch(key, request.holder()));
+                    long wait = Math.max(millisLeft(this.entries.get(key), now),
+                            overlapMillisLeft(key, request.holder(), now));
+                    refused.put(key, new VotingMessage.GrantRejection(Math.max(this.floor, highest), wait));
                 }
             });
         }
@@ -81,7 +88,8 @@ public final class GrantTable {
     }
 
     private boolean grant(ChildKey key, long epoch, VotingMessage.GrantRequest request, Instant now) {
-        if (epoch <= this.floor) {
+        if (epoch <= this.floor || isOvertaken(key, request.holder(), epoch)
+                || overlapMillisLeft(key, request.holder(), now) > 0) {
             return false;
         }
         GrantEntry entry = this.entries.get(key);
@@ -107,10 +115,42 @@ public final class GrantTable {
 
     private void put(ChildKey key, GrantEntry entry) {
         GrantEntry old = this.entries.put(key, entry);
-        GrantEntry held = (old == null || old.free || old.isOf(entry.holder)) ? null : old.held();
+        if (old == null) {
+            this.overlaps.added(key);
+        }
+        contest(key, old, entry.holder);
+        contestOverlaps(key, entry.holder);
+    }
+
+    private void contestOverlaps(ChildKey key, MemberId holder) {
+        this.overlaps.of(key).forEach((other) -> contest(other, this.entries.get(other), holder));
+    }
+
+    /** Check another member's grant again at its next renewal. */
+    private void contest(ChildKey key, @Nullable GrantEntry old, MemberId holder) {
+        GrantEntry held = (old == null || old.free || old.isOf(holder)) ? null : old.held();
         if (held != null) {
             holder(held.holder).contested.put(key, held.epoch);
         }
+    }
+
+    /** Return whether another member has an overlapping grant that is not older. */
+    private boolean isOvertaken(ChildKey key, MemberId holder, long epoch) {
+        return epoch <= this.overlaps.highestEpoch(key, holder);
+    }
+
+    /** Return the time until the overlapping reservations of other members expire. */
+    private long overlapMillisLeft(ChildKey key, MemberId holder, Instant now) {
+        long left = 0;
+        for (ChildKey other : this.overlaps.of(key)) {
+            GrantEntry entry = this.entries.get(other);
+            left = (entry == null || entry.isOf(holder)) ? left : Math.max(left, millisLeft(entry, now));
+        }
+        return left;
+    }
+
+    GrantOverlaps overlaps() {
+        return this.overlaps;
     }
 
     /**
@@ -211,7 +251,7 @@ public final class GrantTable {
             }
             return true;
         }
-        if (epoch <= this.floor) {
+        if (epoch <= this.floor || isOvertaken(key, holder, epoch)) {
             return false;
         }
         GrantEntry named = (own == null) ? null : own.under(epoch);
@@ -266,7 +306,11 @@ public final class GrantTable {
 
     /** Return the highest epoch granted for any child, or 0 if there is none. */
     public long highestEpoch() {
-        return this.entries.values().stream().mapToLong((entry) -> entry.epoch).max().orElse(0);
+        return this.entries.entrySet()
+            .stream()
+            .mapToLong((entry) -> GrantOverlaps.lastEpoch(entry.getKey(), entry.getValue()))
+            .max()
+            .orElse(0);
     }
 
     /** Return the members that hold or have requested children. */
@@ -282,7 +326,8 @@ public final class GrantTable {
         List<VotingMessage.Grant> all = new ArrayList<>(this.entries.size());
         this.entries.forEach((key, top) -> {
             for (GrantEntry entry = top; entry != null; entry = entry.before) {
-                all.add(new VotingMessage.Grant(key, entry.epoch, entry.free ? null : entry.holder));
+                all.add(new VotingMessage.Grant(key, entry.epoch, entry.free ? null : entry.holder,
+                        (entry.free && EntityRanges.isRange(key)) ? entry.holder : null));
             }
         });
         return all;
@@ -295,7 +340,8 @@ public final class GrantTable {
     void merge(List<VotingMessage.Grant> grants, Instant now) {
         for (VotingMessage.Grant grant : grants) {
             GrantEntry known = this.entries.get(grant.key());
-            MemberId holder = (grant.holder() == null) ? new MemberId("nobody") : grant.holder();
+            MemberId holder = (grant.holder() == null)
+                    ? Objects.requireNonNullElse(grant.releasedBy(), new MemberId("nobody")) : grant.holder();
             GrantEntry entry = new GrantEntry(holder, grant.epoch(), now, known);
             entry.free = grant.holder() == null;
             if (known == null || known.epoch < grant.epoch()) {
@@ -313,12 +359,14 @@ public final class GrantTable {
     /**
      * Purge the entries that have no holder, were granted before the given time, and
      * belong to children that are no longer known. Also purge members that have no
-     * entries and have been silent since that time.
+     * entries and have been silent since that time. Ranges are retained, because their
+     * epochs stand for those of the purged entities.
      */
     public void purge(Instant before, Predicate<ChildKey> known) {
         this.entries.entrySet()
             .removeIf((entry) -> !entry.getValue().isHeld() && entry.getValue().since.isBefore(before)
-                    && !known.test(entry.getKey()));
+                    && !known.test(entry.getKey()) && !EntityRanges.isRange(entry.getKey()));
+        this.overlaps.purge();
         Set<MemberId> needed = new HashSet<>();
         this.entries.values().forEach((entry) -> needed.add(entry.holder));
         this.holders.entrySet()
@@ -340,6 +388,14 @@ public final class GrantTable {
                 }
             }
         }
+        // A voter that reads the range of a dead member would reserve it for another
+        // lease duration.
+        this.entries.forEach((key, entry) -> {
+            if (EntityRanges.isRange(key) && !entry.free && millisLeft(entry, now) == 0) {
+                entry.free(entry.holder);
+                holder(entry.holder).version = -1;
+            }
+        });
         for (Holder holder : this.holders.values()) {
             if (holder.contested.keySet().removeIf(passivated)) {
                 holder.version = -1;

@@ -14,6 +14,7 @@ import java.util.Set;
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.Term;
@@ -42,6 +43,10 @@ public final class Grants {
 
     private final GrantConsumer children;
 
+    private final GrantOverlaps overlaps;
+
+    private final HeldRanges ranges;
+
     private final Map<ChildKey, Long> toRequest = new LinkedHashMap<>();
 
     private final Map<MemberId, Map<ChildKey, Long>> handing = new LinkedHashMap<>();
@@ -63,7 +68,10 @@ public final class Grants {
      */
     private final Set<ChildKey> used = new HashSet<>();
 
-    Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantConsumer children) {
+    Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantOverlaps overlaps,
+            GrantConsumer children) {
+        this.overlaps = overlaps;
+        this.ranges = new HeldRanges(member, lease);
         this.member = member;
         this.times = times;
         this.voting = voting;
@@ -115,9 +123,36 @@ public final class Grants {
             return this.lease.covers(key) ? held : 0;
         }
         if (mayRequest(key)) {
-            this.toRequest.put(key, Math.max(preferred, floor(key) + 1));
+            request(key, preferred);
         }
         return 0;
+    }
+
+    private void request(ChildKey key, long preferred) {
+        long epoch = Math.max(preferred, floor(key, this.member.self()) + 1);
+        this.toRequest.put(key, epoch);
+        this.ranges.requested(key, epoch);
+    }
+
+    /**
+     * Grant an entity to this member without a vote, and return its epoch, which is
+     * greater than {@code above}. If this member does not hold the entity's range,
+     * request that for later entities and return 0.
+     */
+    public long grantWithinRange(ChildKey entity, long above) {
+        if (!mayRequest(entity) || this.lease.epochOf(entity) > 0) {
+            return 0;
+        }
+        ChildKey range = EntityRanges.of(entity);
+        if (this.lease.epochOf(range) == 0 && mayRequest(range)) {
+            request(range,
+                    Math.max(this.member.freshEpoch(), Math.max(above, this.overlaps.highestEpoch(range, null)) + 1));
+        }
+        return this.ranges.grant(entity, above);
+    }
+
+    HeldRanges ranges() {
+        return this.ranges;
     }
 
     /**
@@ -157,8 +192,8 @@ public final class Grants {
                 && isFresh(done)) {
             return done.epoch();
         }
-        if (mayRequest(key)) {
-            long epoch = Math.max(above, Math.max(floor(key), this.lease.epochOf(key)));
+        if (mayRequest(key) && !this.ranges.delaysHandover(key)) {
+            long epoch = Math.max(above, Math.max(floor(key, to), this.lease.epochOf(key)));
             this.handing.computeIfAbsent(to, (member) -> new LinkedHashMap<>()).put(key, epoch + 1);
             // From now on the voters may reserve the child for the other member, even if
             // no response arrives.
@@ -171,8 +206,9 @@ public final class Grants {
         return this.member.now().isBefore(grant.at().plus(this.times.duration()));
     }
 
-    private long floor(ChildKey key) {
-        return Math.max(this.floors.getOrDefault(key, 0L), this.voting.floor());
+    private long floor(ChildKey key, MemberId holder) {
+        return Math.max(Math.max(this.floors.getOrDefault(key, 0L), this.overlaps.highestEpoch(key, holder)),
+                this.voting.floor());
     }
 
     private boolean mayRequest(ChildKey key) {
@@ -190,7 +226,7 @@ public final class Grants {
                 this.floors.remove(key);
                 this.handed.computeIfPresent(key, (k, grant) -> isFresh(grant) ? grant : null);
             }
-            if (!this.used.contains(key) && !this.children.needs(key)) {
+            if (!this.used.contains(key) && !this.children.needs(key) && !EntityRanges.isRange(key)) {
                 this.lease.release(key);
             }
         }
@@ -201,6 +237,7 @@ public final class Grants {
      * Send the requests that were collected in the current iteration of the event loop.
      */
     void flush() {
+        this.ranges.flush();
         expireOutdatedRequests();
         send(this.member.self(), this.toRequest);
         this.handing.forEach(this::send);

@@ -14,6 +14,7 @@ import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
@@ -47,6 +48,9 @@ public final class Lease {
     private final Map<ChildKey, Instant> limits = new LinkedHashMap<>();
 
     private long covered;
+
+    /** The version of the holdings at which an entity was last added within a range. */
+    private long lastWithinRange;
 
     private Instant until = Instant.MIN;
 
@@ -173,6 +177,21 @@ public final class Lease {
         this.urgent = true;
     }
 
+    /**
+     * Hold an entity of a covered range. The next renewal reports it to the voters.
+     * @return the argument for {@link #isReported}
+     */
+    long holdWithin(ChildKey range, ChildKey key, long epoch) {
+        this.holdings.addWithin(range, key, epoch);
+        this.lastWithinRange = this.holdings.version();
+        return this.lastWithinRange;
+    }
+
+    /** Return whether a quorum reserves each child that was held at the given version. */
+    boolean isReported(long version) {
+        return version <= this.covered && this.limits.isEmpty();
+    }
+
     /** Release the grant of a child that no longer runs on this member. */
     public void release(ChildKey key) {
         if (this.holdings.remove(key)) {
@@ -286,6 +305,10 @@ public final class Lease {
         if (voterSet == null || votes < voterSet.quorum()) {
             return;
         }
+        if (exposesUnreported(round, votes - voterSet.quorum())) {
+            renewSoon();
+            return;
+        }
         Instant before = this.until;
         Instant end = endOf(round);
         if (!end.isBefore(this.until)) {
@@ -296,6 +319,17 @@ public final class Lease {
             cover(round.version());
             this.member.outbox().add(new Effect.Renewed(end));
         }
+    }
+
+    /**
+     * Return whether a renewal would extend the lease of an entity, although it confirms
+     * neither that entity nor its range.
+     */
+    private boolean exposesUnreported(Round round, int spare) {
+        return round.version() < this.lastWithinRange && round.contested()
+            .entrySet()
+            .stream()
+            .anyMatch((votes) -> votes.getValue() > spare && EntityRanges.isRange(votes.getKey()));
     }
 
     /**

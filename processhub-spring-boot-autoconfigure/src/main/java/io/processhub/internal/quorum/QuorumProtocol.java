@@ -72,7 +72,7 @@ public final class QuorumProtocol {
             this.lease = new Lease(member, times, agreed);
             this.voterSetManager = new Proposer(member, times, strategy, agreed, this.lease, highestEpoch);
         }
-        this.grants = new Grants(member, times, this.voting, this.lease, children);
+        this.grants = new Grants(member, times, this.voting, this.lease, this.table.overlaps(), children);
         this.status = new QuorumStatus(member, times, strategy, guard, this.voting, this.lease);
         this.voter = new Voter(member, times, this.voting, this.table);
         this.partition = new PartialPartition(member, this.status);
@@ -137,7 +137,10 @@ public final class QuorumProtocol {
                     arbitration.check();
                 }
             }
-            case VotingMessage.GrantRequest request -> this.voter.receive(request);
+            case VotingMessage.GrantRequest request -> {
+                releaseRangesFor(request);
+                this.voter.receive(request);
+            }
             case VotingMessage.GrantResponse answer -> this.grants.receive(answer);
             case VotingMessage.GrantWithdrawal withdrawal -> this.voter.receive(withdrawal);
             case VotingMessage.TableRequest request -> this.voter.receive(request);
@@ -147,6 +150,12 @@ public final class QuorumProtocol {
             case VotingMessage.Propose propose -> this.voterSetManager.receive(propose);
             case VotingMessage.Accepted accepted -> this.voterSetManager.receive(accepted);
             case VotingMessage.RemovalRequest unreachable -> this.partition.receive(unreachable);
+        }
+    }
+
+    private void releaseRangesFor(VotingMessage.GrantRequest request) {
+        if (!request.holder().equals(this.member.self())) {
+            request.grants().keySet().forEach(this.grants.ranges()::release);
         }
     }
 
@@ -189,6 +198,7 @@ public final class QuorumProtocol {
      * @param gone whether removed members can be assumed to be permanently down
      */
     public void membersChanged(boolean gone) {
+        this.grants.ranges().releaseAll();
         if (gone) {
             this.member.membership().departedOf(this.table.holders()).forEach(this.voter::memberDown);
         }

@@ -10,6 +10,7 @@ import java.util.Set;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Outbox;
@@ -42,6 +43,9 @@ public final class MapCalls {
      * in a transfer. An entry is removed when its child starts.
      */
     private final Map<ChildKey, Long> taken = new HashMap<>();
+
+    /** The creations that have been applied only to the view. */
+    private final Map<ChildKey, RegistryCommand.Create> deferred = new HashMap<>();
 
     private long count;
 
@@ -87,6 +91,35 @@ public final class MapCalls {
     public void add(RegistryCommand command) {
         this.busy.add(command.key());
         this.next.put(command.key(), command);
+    }
+
+    /**
+     * Create and publish a record without the map. This member must hold the child's
+     * grant, which makes the claim exclusive.
+     */
+    public ChildRecord createLocally(RegistryCommand.Create command) {
+        ChildRecord row = command.apply(this.view.get(command.key()));
+        this.updates.apply(row);
+        this.member.outbox().publish(row);
+        this.taken.put(row.key(), row.epoch());
+        this.deferred.put(row.key(), command);
+        // The lease renewal that reports the grant queues the child again, so that many
+        // records are written together.
+        this.member.work().removeAll(List.of(row.key()));
+        return row;
+    }
+
+    /**
+     * Write a record of {@link #createLocally} to the map unless it has been replaced,
+     * and return whether a command was added.
+     */
+    public boolean writeDeferred(ChildKey key) {
+        RegistryCommand.Create command = this.deferred.remove(key);
+        if (command == null || this.view.find(key).filter((row) -> row.epoch() == command.freshEpoch()).isEmpty()) {
+            return false;
+        }
+        add(command);
+        return true;
     }
 
     /** Send the commands added since the last call. */
@@ -149,7 +182,8 @@ public final class MapCalls {
             // Skip the epochs that may have been used since this copy was made. Under a
             // quorum strategy that is unnecessary, because the voters remember them.
             add(new RegistryCommand.Restore(row, this.quorum.voting().isRequired() ? row.epoch() : unseen));
-            this.restored++;
+            // The map is expected to lag behind the activation of an entity.
+            this.restored += ChildTraits.of(row.key()).hasTransientRecord() ? 0 : 1;
         }
     }
 

@@ -25,6 +25,14 @@ public interface ConditionalEntityStore extends EntityStore {
     Set<ChildKey> write(List<Write> writes);
 
     /**
+     * Give entries a greater epoch and a version, creating those that are missing, if the
+     * database can do that without reading them first.
+     * @return the changed entries; the others are left to {@link #read} and
+     * {@link #write}
+     */
+    Map<ChildKey, Entry> raiseEpochs(Map<ChildKey, Long> epochs, long version);
+
+    /**
      * Return one page of due alarms, oldest first.
      * @param after the last alarm of the previous page, or {@code null} for the first
      * page

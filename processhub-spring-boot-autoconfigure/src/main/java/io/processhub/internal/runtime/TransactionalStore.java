@@ -35,8 +35,9 @@ public interface TransactionalStore {
     Map<KeyId, StateEnvelope.Receipt> findKeys(Collection<KeyId> keys);
 
     /**
-     * Apply all commits in one transaction.
-     * @return {@code false} if a condition did not hold, so that nothing was changed
+     * Apply each commit atomically, sharing one transaction.
+     * @return {@code false} if the condition of a commit did not hold; the other commits
+     * may have been applied
      */
     boolean commit(List<Commit> commits);
 

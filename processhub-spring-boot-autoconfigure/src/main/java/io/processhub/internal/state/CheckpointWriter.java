@@ -79,7 +79,13 @@ public final class CheckpointWriter {
     private long required;
 
     /** The sequence number of the latest state that the store has confirmed. */
-    private long confirmed;
+    private volatile long confirmed;
+
+    /**
+     * Completed after the next response or when the writer stops, if a thread waits for a
+     * confirmation.
+     */
+    private @Nullable CompletableFuture<Void> progress;
 
     private volatile @Nullable Throwable lastFailure;
 
@@ -237,10 +243,26 @@ public final class CheckpointWriter {
     /**
      * Queue a state that the store must confirm. If another state replaces it in the
      * queue, the confirmation of that state counts for both.
+     * @param inline whether the caller can send the write, which saves a thread
+     * @return whether the caller has to call {@link #sendInline()}
      */
-    public synchronized void putForConfirmation(byte[] state) {
+    public synchronized boolean putForConfirmation(byte[] state, boolean inline) {
         this.required = this.sequence + 1;
+        if (inline && putIfIdle(state)) {
+            return true;
+        }
         put(state);
+        return false;
+    }
+
+    /**
+     * Send the queued state without waiting for the response. The caller must not hold
+     * this object's lock.
+     */
+    public void sendInline() {
+        if (shouldContinue()) {
+            send().whenComplete((_, _) -> sent());
+        }
     }
 
     /** Return the sequence number of the latest state that must be confirmed. */
@@ -257,8 +279,46 @@ public final class CheckpointWriter {
      * end the wait, because that would turn an orderly stop into a failed write.
      * @return why they are not confirmed, or null if they are
      */
-    public synchronized @Nullable String awaitConfirmation(long awaited, Duration timeout) {
-        awaitUninterruptibly(() -> this.confirmed >= awaited || !this.writing, timeout);
+    public @Nullable String awaitConfirmation(long awaited, Duration timeout) {
+        long end = System.nanoTime() + timeout.toNanos();
+        boolean interrupted = false;
+        this.permit.beginUrgent();
+        while (this.confirmed < awaited && System.nanoTime() - end < 0) {
+            CompletableFuture<?> next = nextProgress(awaited);
+            if (next == null) {
+                break;
+            }
+            try {
+                awaitResponse(next, Duration.ofNanos(end - System.nanoTime()));
+            }
+            catch (InterruptedException ex) {
+                interrupted = true;
+            }
+        }
+        this.permit.endUrgent();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return (this.confirmed >= awaited) ? null : whyUnconfirmed(awaited, timeout);
+    }
+
+    private synchronized @Nullable CompletableFuture<?> nextProgress(long awaited) {
+        if (this.confirmed >= awaited || !this.writing) {
+            return null;
+        }
+        this.progress = Objects.requireNonNullElseGet(this.progress, CompletableFuture::new);
+        return this.progress;
+    }
+
+    private void signalProgress() {
+        notifyAll();
+        if (this.progress != null) {
+            this.progress.complete(null);
+            this.progress = null;
+        }
+    }
+
+    private synchronized @Nullable String whyUnconfirmed(long awaited, Duration timeout) {
         Throwable failure = this.lastFailure;
         if (this.confirmed >= awaited) {
             return null;
@@ -315,7 +375,7 @@ public final class CheckpointWriter {
     /** Mark the writer as idle, so that the next checkpoint starts a new thread. */
     private synchronized void stopWriting() {
         this.writing = false;
-        notifyAll();
+        signalProgress();
     }
 
     private void write() throws InterruptedException {
@@ -434,7 +494,7 @@ public final class CheckpointWriter {
             this.refused = true;
             this.newest = null;
         }
-        notifyAll();
+        signalProgress();
         return this.refused;
     }
 

@@ -224,12 +224,26 @@ public final class StateRows {
                 .toList();
             save(store, saves, results);
             saves.forEach((request) -> remaining.remove(request.key()));
+            store.raiseEpochs(epochsToOpen(batch), (long) this.writer << 32).forEach((key, entry) -> {
+                results.put(key, Objects.requireNonNull(stateOf(entry)));
+                remaining.remove(key);
+            });
             remaining.keySet().retainAll(changeOptimistically(store, remaining.keySet(), change));
         }
         if (!remaining.isEmpty()) {
             this.entities.update(remaining.keySet(), change);
         }
         return results;
+    }
+
+    private static Map<ChildKey, Long> epochsToOpen(List<Request> batch) {
+        Map<ChildKey, Long> epochs = new HashMap<>();
+        for (Request request : batch) {
+            if (request.command() instanceof StateCommand.Open(StateClaim claim)) {
+                epochs.put(request.key(), claim.epoch());
+            }
+        }
+        return epochs;
     }
 
     /**

@@ -20,6 +20,7 @@ import io.processhub.StateSerializer;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
@@ -284,7 +285,7 @@ public final class SpringChildTypes
             throw new InvalidArgsException("'" + type.name()
                     + "' is an entity type, so its children are not started; call them through hub.entity(...)");
         }
-        if (EntityKeys.isEntity(spec.key())) {
+        if (EntityKeys.isEntity(spec.key()) || EntityRanges.isRange(spec.key())) {
             throw new InvalidArgsException("IDs that begin with " + EntityKeys.PREFIX + " are reserved for entities");
         }
         if (ScheduleKeys.isSchedule(spec.key().value()) || ScheduleKeys.isSchedule(spec.type())) {

@@ -65,7 +65,8 @@ class CallLanesTest {
     private final Queue<CompletableFuture<@Nullable ChildRecord>> registry = new ArrayDeque<>();
 
     private final CallLanes lanes = new CallLanes(new CallRoutes(SELF, this.view, () -> this.members, () -> this.quorum,
-            (key) -> this.registry.remove(), (key) -> new CompletableFuture<>()), this.sent::add, 0, Long.MAX_VALUE);
+            (key) -> this.registry.remove(), (key) -> new CompletableFuture<>(), (_) -> null), this.sent::add, 0,
+            Long.MAX_VALUE);
 
     private CompletableFuture<@Nullable Object> call(String text, Duration timeout) {
         OutgoingCall call = new OutgoingCall(KEY, ChildMethods.RECEIVE,
@@ -298,8 +299,9 @@ class CallLanesTest {
     @Test
     void anEntityIsActivatedAgainIfOnlyAHintNamesAMemberThatIsDown() {
         Queue<Claim> holders = new ArrayDeque<>(List.of(claim(new MemberId("down"), 1), claim(B, 2)));
-        CallLanes entityLanes = new CallLanes(new CallRoutes(SELF, this.view, () -> this.members, () -> true,
-                (key) -> this.registry.remove(), (key) -> CompletableFuture.completedFuture(holders.poll())),
+        CallLanes entityLanes = new CallLanes(
+                new CallRoutes(SELF, this.view, () -> this.members, () -> true, (key) -> this.registry.remove(),
+                        (key) -> CompletableFuture.completedFuture(holders.poll()), (_) -> null),
                 this.sent::add, 0, Long.MAX_VALUE);
         entityLanes.add(new OutgoingCall(EntityKeys.of("wallet", "42"), ChildMethods.RECEIVE,
                 IncomingArguments.of(new Object[] { "1" }, new Type[] { Object.class }, ValueJson.PLAIN, false),

@@ -26,7 +26,7 @@ class RemoteRepliesTest {
 
     private final Queue<RemoteReplies> owing = new ArrayDeque<>();
 
-    private final RemoteReplies replies = new RemoteReplies(this.sent::add, this.owing, ValueJson.PLAIN);
+    private final RemoteReplies replies = new RemoteReplies(this.sent::add, this.owing::add, ValueJson.PLAIN);
 
     private void answer() {
         this.replies.completed(KEY, 1, new CallResult.Serialized("\"done\""));

@@ -6,26 +6,34 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
+import io.processhub.internal.runtime.Attachments;
 import io.processhub.internal.runtime.ConditionalEntityStore;
 import io.processhub.internal.runtime.ConditionalEntityStore.Delete;
 import io.processhub.internal.runtime.ConditionalEntityStore.Expected;
 import io.processhub.internal.runtime.ConditionalEntityStore.Replace;
 import io.processhub.internal.runtime.ConditionalEntityStore.Write;
 import io.processhub.internal.runtime.DueAlarm;
+import io.processhub.internal.runtime.StateEnvelope.Receipt;
+import io.processhub.internal.runtime.TransactionalStore.Commit;
+import io.processhub.internal.runtime.TransactionalStore.KeyId;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.support.LongRun;
@@ -177,6 +185,52 @@ abstract class JdbcEntityContract extends EntityStoreContract {
             }
         }
         return columns;
+    }
+
+    @Test
+    void raisingEpochsReturnsExactlyTheChangedEntriesAndKeepsTheirContent() throws SQLException {
+        ConditionalEntityStore store = (ConditionalEntityStore) store();
+        List<ChildKey> keys = Stream.of("NULL", "{\"a\\,'}", "ä 東", "new").map(ChildKey::of).toList();
+        byte[] content = { 0, -1 };
+        store.write(keys.subList(0, 3)
+            .stream()
+            .map((key) -> Write.between(key, null, new Entry(5, 1, content, Instant.EPOCH)))
+            .toList());
+        Map<ChildKey, Entry> raised = store
+            .raiseEpochs(Map.of(keys.get(0), 5L, keys.get(1), 6L, keys.get(2), 4L, keys.get(3), 7L), 9);
+        Map<ChildKey, Entry> changed = new HashMap<>(store.read(keys));
+        changed.values().removeIf((entry) -> entry.epoch() == 5 && entry.version() == 1);
+        try (Connection connection = this.database.getConnection()) {
+            assertThat(raised).usingRecursiveComparison()
+                .isEqualTo(changed)
+                .isEqualTo((Dialect.of(connection) != Dialect.POSTGRESQL) ? Map.of() : Map.of(keys.get(1),
+                        new Entry(6, 9, content, Instant.EPOCH), keys.get(3), new Entry(7, 9, null, null)));
+        }
+    }
+
+    @Test
+    void idempotencyKeyIsStoredExactlyIfItsRowIsWritten() {
+        TABLES.createForTransactions(this.database);
+        Duration timeout = Duration.ofMinutes(2);
+        JdbcTransactionalStore transactions = new JdbcTransactionalStore(this.database, TABLES, "hub",
+                new JdbcTransactionalStore.Settings(timeout, timeout, timeout, InstantSource.fixed(Instant.EPOCH)));
+        ConditionalEntityStore store = (ConditionalEntityStore) store();
+        List<KeyId> keys = Stream.of("a", "b", "fenced")
+            .map((id) -> new KeyId(ChildKey.of(id), UUID.randomUUID()))
+            .toList();
+        store.write(keys.stream()
+            .map((key) -> Write.between(key.row(), null, new Entry(key.equals(keys.getLast()) ? 2 : 1, 0, null, null)))
+            .toList());
+        List<Commit> commits = keys.stream()
+            .map((key) -> new Commit(key.row(), new Replace(key.row(), new Expected(1, 0, 0), DUE, 5),
+                    new Attachments(Map.of(key.key(), new Receipt(0, 0, null)), List.of(), false)))
+            .toList();
+        assertThat(transactions.commit(commits.subList(0, 1))).isTrue();
+        assertThat(transactions.commit(commits.subList(1, 3))).isFalse();
+        assertThat(transactions.findKeys(keys).keySet()).contains(keys.getFirst())
+            .doesNotContain(keys.getLast())
+            .map(KeyId::row)
+            .containsExactlyInAnyOrderElementsOf(due(store));
     }
 
 }

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -55,7 +56,7 @@ class ChildMailboxTest {
     private final IncomingCalls incomingCalls = new IncomingCalls(SELF, this.view, (key, standingBy) -> {
         this.duringLookup.run();
         return this.here;
-    }, ValueJson.PLAIN);
+    }, (_) -> new CompletableFuture<>(), ValueJson.PLAIN);
 
     /** Runs while a call looks up its child's mailbox. */
     private Runnable duringLookup = () -> {

@@ -10,6 +10,7 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.NullUnmarked;
@@ -21,6 +22,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 class GrantTableTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
+
+    private static final ChildKey ENTITY = EntityKeys.of("wallet", "a");
+
+    private static final ChildKey RANGE = EntityRanges.of(ENTITY);
 
     private static final MemberId ANN = new MemberId("ann#1");
 
@@ -224,6 +229,43 @@ class GrantTableTest {
             .renew(new VotingMessage.LeaseRequest(ANN, "", ++this.sequence, Term.NONE, null, 0, 0, Map.of()), this.now))
             .as("response to a request that lists only changes")
             .isNull();
+    }
+
+    private boolean grants(GrantTable voter, MemberId holder, ChildKey key, long epoch) {
+        return voter
+            .grant(new VotingMessage.GrantRequest(holder, "", ++this.sequence, Term.NONE, null, holder,
+                    Map.of(key, epoch)), this.now)
+            .isEmpty();
+    }
+
+    @Test
+    void rangeIsNotGrantedWhileAnotherMemberHoldsOneOfItsEntities() {
+        renew(ANN, Map.of(ENTITY, 5L));
+        assertThat(grants(this.table, BOB, RANGE, 6)).isFalse();
+        renew(ANN, Map.of(ENTITY, 0L));
+        assertThat(grants(this.table, BOB, RANGE, 5)).isFalse();
+        assertThat(grants(this.table, BOB, RANGE, 6)).isTrue();
+    }
+
+    @Test
+    void successorExceedsEveryEpochThatTheHolderOfARangeMayHaveUsed() {
+        long last = 5L + EntityRanges.EPOCHS;
+        renew(ANN, Map.of(RANGE, 5L));
+        this.now = this.now.plus(RESERVATION_TIMEOUT);
+        assertThat(grants(this.table, BOB, ENTITY, last)).isFalse();
+        assertThat(grants(this.table, BOB, RANGE, last)).isFalse();
+        assertThat(grants(this.table, BOB, ENTITY, last + 1)).isTrue();
+        assertThat(renew(ANN, Map.of(ENTITY, last))).containsOnlyKeys(RANGE, ENTITY);
+    }
+
+    @Test
+    void newVoterConfirmsTheEntitiesOfAReleasedRangeOnlyForItsLastHolder() {
+        renew(ANN, Map.of(RANGE, 5L));
+        renew(ANN, Map.of(RANGE, 0L));
+        GrantTable reader = new GrantTable(RESERVATION_TIMEOUT);
+        reader.merge(this.table.all(), this.now);
+        assertThat(grants(reader, BOB, ENTITY, 6)).isFalse();
+        assertThat(grants(reader, ANN, ENTITY, 6)).isTrue();
     }
 
 }

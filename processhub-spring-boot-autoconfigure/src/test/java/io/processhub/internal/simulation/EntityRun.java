@@ -7,14 +7,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
-import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntityRun {
 
-    private static final List<ChildKey> KEYS = IntStream.range(0, 5)
-        .mapToObj((i) -> EntityKeys.of("wallet", "w" + i))
+    /** Five entities in two ranges. */
+    private static final List<ChildKey> KEYS = Stream
+        .concat(RangeScenarios.neighbors(0, 3).stream(), RangeScenarios.neighbors(1, 2).stream())
         .toList();
 
     private static final int ACTIONS = 30;
@@ -237,6 +237,8 @@ final class EntityRun {
 
         private int bounces;
 
+        private boolean redirected;
+
         Attempt(Request request, SimNode caller) {
             this.request = request;
             this.caller = caller;
@@ -256,7 +258,9 @@ final class EntityRun {
                 sendTo(this.hint.member());
             }
             else if (row == null || row.isRemoved()) {
-                activate();
+                this.caller.ownerOf(this.request.key)
+                    .filter((_) -> !this.redirected && this.caller.quorum().held())
+                    .ifPresentOrElse(this::sendTo, this::activate);
             }
             else {
                 row.active().ifPresentOrElse((claim) -> sendTo(claim.member()), () -> routeAfter(200));
@@ -285,6 +289,16 @@ final class EntityRun {
         }
 
         private void arrive(SimNode node) {
+            if (node.view().find(this.request.key).isEmpty()) {
+                this.simulation.client()
+                    .activate(node, this.request.key, (_) -> node.later(Duration.ZERO, () -> deliver(node)));
+            }
+            else {
+                deliver(node);
+            }
+        }
+
+        private void deliver(SimNode node) {
             SimEntity.Call call = new SimEntity.Call(this.request.entry,
                     (reply) -> this.simulation.network().transmit(node, this.caller, () -> completed(reply)),
                     () -> redirect(node));
@@ -312,6 +326,7 @@ final class EntityRun {
                 .orElse(null);
             this.simulation.network().transmit(node, this.caller, () -> {
                 this.hint = holder;
+                this.redirected = true;
                 if (holder == null && ++this.bounces % 5 == 0) {
                     activate();
                 }

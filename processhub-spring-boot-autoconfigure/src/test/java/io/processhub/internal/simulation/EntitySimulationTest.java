@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Simulates activation, passivation, confirmed writes and alarms among overlapping
- * faults. Use {@code -Dprocesshub.trace=@entity/wallet/w3} to trace one entity.
+ * faults. Use {@code -Dprocesshub.trace=@entity/wallet/w1} to trace one entity.
  */
 class EntitySimulationTest {
 

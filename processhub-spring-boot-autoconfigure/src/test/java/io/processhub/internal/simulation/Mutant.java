@@ -97,6 +97,20 @@ enum Mutant {
     /** A restarted voter waits for all voters, including one that is permanently down. */
     WAITS_FOR_ALL_VOTERS(RunKind.CRASH_OF_THREE, "GrantReader", Change.NO, "isRestHarmless"),
 
+    /** A voter grants an entity while it reserves the range for another member. */
+    RANGE_NOT_RESERVED(ScriptedScenario.RANGE_HOLDER_ISOLATED, "GrantTable", Change.NO, "overlapMillisLeft"),
+
+    /**
+     * A voter accepts the report of an entity whose range has passed to another member.
+     */
+    LOST_RANGE_ACCEPTED(ScriptedScenario.RANGE_HOLDER_RESUMES, "GrantTable", Change.NO, "isOvertaken"),
+
+    /** A voter keeps confirming an entity whose range has passed to another member. */
+    LOST_ENTITY_CONFIRMED(ScriptedScenario.ENTITY_HOLDER_RESUMES, "GrantTable", Change.NO, "contestOverlaps"),
+
+    /** A member keeps a range although another member needs one of its entities. */
+    RANGE_RETAINED(ScriptedScenario.RANGE_NEEDED_ELSEWHERE, "QuorumProtocol", Change.NO, "releaseRangesFor"),
+
     /** Activation: two members that hold the same epoch can both open the state. */
     EPOCH_OPENED_TWICE(RunKind.DIVERGING_ENTITIES, "StateRows", Change.YES, "isOpenedBy"),
 

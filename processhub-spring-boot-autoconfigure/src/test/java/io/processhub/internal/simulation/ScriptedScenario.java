@@ -110,7 +110,27 @@ enum ScriptedScenario {
      * voter can read from it. A new voter has been added by then, which knows no grants
      * either.
      */
-    GRANT_KNOWN_TO_NOBODY(new ImmediateEviction(), VoterScenarios::grantKnownToNobody);
+    GRANT_KNOWN_TO_NOBODY(new ImmediateEviction(), VoterScenarios::grantKnownToNobody),
+
+    /**
+     * A member that has just been cut off activates an entity of its range, and another
+     * member wants the same entity.
+     */
+    RANGE_HOLDER_ISOLATED(RangeScenarios::holderIsolated),
+
+    /**
+     * A member is paused before it has reported an entity, and resumes while the next
+     * holder of the range has not reported it either.
+     */
+    RANGE_HOLDER_RESUMES((stage) -> RangeScenarios.holderResumes(stage, false)),
+
+    /**
+     * Like {@link #RANGE_HOLDER_RESUMES}, but the paused member had reported the entity.
+     */
+    ENTITY_HOLDER_RESUMES((stage) -> RangeScenarios.holderResumes(stage, true)),
+
+    /** A member needs an entity from the range of a healthy member. */
+    RANGE_NEEDED_ELSEWHERE(RangeScenarios::neededElsewhere);
 
     /**
      * A quorum of two among at most three voters, which removes lost voters immediately.

@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -22,6 +23,8 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.registry.RegistryView;
@@ -374,7 +377,7 @@ final class SimNode {
                 if (epoch == 0) {
                     this.grants.remove(key);
                 }
-                else {
+                else if (!EntityRanges.isRange(key)) {
                     this.grants.add(key);
                 }
             });
@@ -393,6 +396,18 @@ final class SimNode {
             this.coordinator.finalEffects().forEach(this::perform);
             this.simulation.left(this);
         }
+    }
+
+    /** Return the member that should run an entity according to this one, if any. */
+    Optional<MemberId> ownerOf(ChildKey entity) {
+        return this.coordinator.effectiveSettings()
+            .strategies()
+            .distribution()
+            .owners(List.of(EntityKeys.spec(entity)), this.coordinator.acceptingMembers(), 1)
+            .getOrDefault(entity, List.of())
+            .stream()
+            .map(Member::id)
+            .findFirst();
     }
 
 }

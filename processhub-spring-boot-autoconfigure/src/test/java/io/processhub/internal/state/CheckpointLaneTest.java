@@ -274,7 +274,7 @@ class CheckpointLaneTest {
     void writeThatEndsWithItsChildDoesNotBlameTheLease() {
         CheckpointWriter lane = begin(CLAIM);
         this.allowed.set(false);
-        lane.putForConfirmation(state(1));
+        lane.putForConfirmation(state(1), false);
         assertThat(lane.awaitConfirmation(1, LONG)).contains("stopped or replaced").doesNotContain("lease");
     }
 

@@ -1,0 +1,63 @@
+package io.processhub.internal.protocol;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.DistributionStrategy;
+import io.processhub.Json;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.distribution.ConsistentHashing;
+import io.processhub.distribution.TextHash;
+
+/**
+ * Divides the IDs of each entity type into 1,024 <em>ranges</em> by their hash, and gives
+ * all entities of a range the same owner. The voters can then reserve the range for that
+ * member. The keys of the ranges are part of the protocol.
+ *
+ * @param ring selects the owners of ranges and of ordinary children
+ */
+public record EntityRanges(ConsistentHashing ring) implements DistributionStrategy {
+
+    /** How many epochs after its own the grant of a range reserves for its entities. */
+    public static final int EPOCHS = 1 << 14;
+
+    /** No entity has this prefix, because a type name is never empty. */
+    private static final String PREFIX = EntityKeys.PREFIX + "/";
+
+    private static final int BITS = 10;
+
+    /** Return the key of an entity's range. */
+    public static ChildKey of(ChildKey entity) {
+        return ChildKey.of(PREFIX + EntityKeys.type(entity).hashCode() + "/"
+                + (TextHash.spread(entity.value().hashCode()) >>> (Long.SIZE - BITS)));
+    }
+
+    public static boolean isRange(ChildKey key) {
+        return key.value().startsWith(PREFIX);
+    }
+
+    @Override
+    public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, List<Member> members, int copies) {
+        if (specs.stream().noneMatch((spec) -> EntityKeys.isEntity(spec.key()))) {
+            return this.ring.owners(specs, members, copies);
+        }
+        Map<ChildKey, ChildSpec> placed = new LinkedHashMap<>();
+        specs.forEach((spec) -> placed.put(spec.key(),
+                EntityKeys.isEntity(spec.key()) ? ChildSpec.of(of(spec.key()).value(), spec.type(), Json.NULL) : spec));
+        Map<ChildKey, List<Member>> selected = this.ring.owners(placed.values(), members, copies);
+        Map<ChildKey, List<Member>> owners = new LinkedHashMap<>();
+        placed.forEach((key, spec) -> owners.put(key, selected.getOrDefault(spec.key(), List.of())));
+        return owners;
+    }
+
+    @Override
+    public Map<MemberId, Double> shares(List<Member> members) {
+        return this.ring.shares(members);
+    }
+
+}

@@ -1,0 +1,138 @@
+package io.processhub.internal.entity;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.entity.Wallets.WalletApi;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.persistence.AccountCluster;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Uses entities that their member has activated without the voters and the registry map.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class EntityRangesClusterTest {
+
+    private final ClusterTestKit cluster = ClusterTestKit.of(Wallets.class)
+        .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
+                "processhub.partition-tolerance.strategy=database", "processhub.lease-duration=3s",
+                "processhub.cluster.heartbeat-timeout=20s");
+
+    @BeforeAll
+    void start() {
+        Wallets.probe = new Wallets.Probe();
+        this.cluster.start(2);
+    }
+
+    @AfterAll
+    void stop() {
+        this.cluster.close();
+    }
+
+    private static ChildKey key(String id) {
+        return EntityKeys.of("wallet", id);
+    }
+
+    private static List<String> idsOfOneRange(String prefix, int count) {
+        return IntStream.iterate(0, (i) -> i + 1)
+            .mapToObj((i) -> prefix + i)
+            .filter((id) -> EntityRanges.of(key(id)).equals(EntityRanges.of(key(prefix))))
+            .limit(count)
+            .toList();
+    }
+
+    private WalletApi wallet(String id) {
+        return this.cluster.hub().entity(WalletApi.class, id);
+    }
+
+    private ProcessHubTemplate beside(String id) {
+        return this.cluster.members()
+            .stream()
+            .filter((member) -> !member.runs(key(id).value()))
+            .findFirst()
+            .orElseThrow()
+            .hub();
+    }
+
+    @Test
+    void anotherMemberStopsAndDeletesAnEntityRightAfterItsActivation() {
+        wallet("stopped").deposit(1);
+        ProcessHubTemplate other = beside("stopped");
+        WalletApi wallet = other.entity(WalletApi.class, "stopped");
+        List<Long> epochs = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            other.deleteEntity(WalletApi.class, "stopped").join();
+            assertThat(wallet.deposit(2)).isEqualTo(2);
+            epochs.add(wallet.epoch());
+            other.stop(key("stopped").value()).join().orThrow();
+            assertThat(wallet.balance()).isEqualTo(2);
+            epochs.add(wallet.epoch());
+        }
+        assertThat(epochs).isSorted().doesNotHaveDuplicates();
+    }
+
+    @Test
+    void restartRightAfterTheActivationIsNotLost() {
+        List<String> ids = idsOfOneRange("restarted", 2);
+        ids.forEach((id) -> wallet(id).deposit(1));
+        beside(ids.getLast()).restart(key(ids.getLast()).value());
+        await().until(() -> Wallets.probe.count("activate wallet/" + ids.getLast()) == 2);
+    }
+
+    @Test
+    void oneEntityMovesOutOfItsRangeWhileTheOthersKeepRunning() {
+        List<String> ids = idsOfOneRange("moved", 4);
+        ids.subList(0, 3).forEach((id) -> wallet(id).deposit(5));
+        long epoch = wallet(ids.get(1)).epoch();
+        ProcessHubTemplate other = beside(ids.get(2));
+        await().until(() -> other.find(key(ids.get(2)).value()).isPresent());
+        other.move(key(ids.get(2)).value(), other.localMember().id()).join();
+        assertThat(ids).map((id) -> wallet(id).balance()).containsExactly(5L, 5L, 5L, 0L);
+        assertThat(ids).map((id) -> beside(id) == other).containsExactly(true, true, false, true);
+        assertThat(wallet(ids.get(1)).epoch()).isEqualTo(epoch);
+    }
+
+    @Test
+    void callsThatWaitForAnActivationKeepTheirOrder() {
+        for (String id : idsOfOneRange("ordered", 6)) {
+            WalletApi wallet = this.cluster.members().get(id.hashCode() & 1).hub().entity(WalletApi.class, id);
+            assertThat(Stream.generate(() -> wallet.depositLater(1)).limit(5).toList()).map(CompletableFuture::join)
+                .containsExactly(1L, 2L, 3L, 4L, 5L);
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void firstCallsSucceedWhileAMemberJoinsAndLeaves() {
+        ProcessHubTemplate hub = this.cluster.hub();
+        CompletableFuture<Void> deployment = CompletableFuture.runAsync(() -> {
+            TestMember third = this.cluster.join();
+            await().until(() -> third.bean(LocalHub.class).activeEntities() > 200);
+            this.cluster.leave(third);
+        }, (task) -> Thread.ofPlatform().start(task));
+        int created = 0;
+        while (!deployment.isDone()) {
+            assertThat(hub.entity(WalletApi.class, "new" + created++).deposit(1)).isOne();
+        }
+        deployment.join();
+        assertThat(IntStream.range(0, created).mapToLong((i) -> wallet("new" + i).balance())).containsOnly(1L);
+    }
+
+}
