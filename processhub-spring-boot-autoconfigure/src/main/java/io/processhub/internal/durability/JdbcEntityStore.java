@@ -137,6 +137,9 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
      * order cannot deadlock.
      */
     static List<List<Write>> statements(SqlSession session, List<Write> writes) {
+        if (writes.size() == 1) {
+            return List.of(writes);
+        }
         return writes.stream()
             .sorted(Comparator.comparing(Write::key))
             .collect(Collectors.groupingBy(Write::getClass))

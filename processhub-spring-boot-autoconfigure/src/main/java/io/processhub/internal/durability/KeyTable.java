@@ -33,9 +33,13 @@ record KeyTable(String table, String hubId, Duration retention) {
         Map<String, KeyId> byId = new HashMap<>();
         keys.forEach((key) -> byId.put(id(key), key));
         Map<KeyId, Receipt> found = new HashMap<>();
+        String select = "select id, received_at, reply, arguments from " + this.table + " where ";
+        Sql query = (session.dialect() == Dialect.POSTGRESQL)
+                ? new Sql(PostgresEntitySql.CACHED_PLAN + select + "id = any(?::text[])",
+                        (Object) byId.keySet().toArray(String[]::new))
+                : new Sql(select).in("id", List.copyOf(byId.keySet()));
         session
-            .query(new Sql("select id, received_at, reply, arguments from " + this.table + " where ").in("id",
-                    List.copyOf(byId.keySet())),
+            .query(query,
                     (row) -> Map.entry(Objects.requireNonNull(byId.get(row.getString(1))),
                             new Receipt(0, row.getLong(2), row.getBytes(3), null, row.getLong(4))))
             .forEach((row) -> found.put(row.getKey(), row.getValue()));

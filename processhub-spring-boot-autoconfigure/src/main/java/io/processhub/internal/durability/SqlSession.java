@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,8 @@ public final class SqlSession {
 
     /** Stays below MariaDB's default packet limit even if every byte is escaped. */
     private static final int MAX_BYTES = 4 << 20;
+
+    private static final Pattern URL_OPTIONS = Pattern.compile("[?;].*");
 
     private final Connection connection;
 
@@ -98,7 +101,7 @@ public final class SqlSession {
 
     /** Identify the database, independently of the user and the driver's options. */
     static String locationOf(Connection connection) throws SQLException {
-        return String.valueOf(connection.getMetaData().getURL()).replaceFirst("[?;].*", "");
+        return URL_OPTIONS.matcher(String.valueOf(connection.getMetaData().getURL())).replaceFirst("");
     }
 
     String location() throws SQLException {

@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChildTimers implements Runnable {
 
+    /**
+     * Each of this many active entities delays the next search for idle ones by one run.
+     */
+    private static final int ENTITIES_PER_RUN = 1000;
+
+    private static final int MAX_SKIPPED_RUNS = 9;
+
     private final EntitySettings settings;
 
     /** The failing alarms of children that are restarting. */
@@ -36,6 +43,8 @@ public final class ChildTimers implements Runnable {
     private final AlarmFailures failures = new AlarmFailures();
 
     private volatile AlarmStatus status = AlarmStatus.NONE;
+
+    private int skippedRuns;
 
     public ChildTimers(EntitySettings settings) {
         this.dispatcher = new AlarmDispatcher(settings.maxConcurrentAlarms());
@@ -101,6 +110,14 @@ public final class ChildTimers implements Runnable {
             .reduce(AlarmStatus.NONE, AlarmStatus::plus);
         this.dispatcher.expireSlots();
         this.dispatcher.dispatch();
+        if (this.skippedRuns++ >= Math.min(this.entities.size() / ENTITIES_PER_RUN, MAX_SKIPPED_RUNS)
+                || this.entities.size() - ENTITIES_PER_RUN > this.settings.maxActive()) {
+            this.skippedRuns = 0;
+            passivate(now);
+        }
+    }
+
+    private void passivate(Instant now) {
         int staying = 0;
         for (Map.Entry<TimedChild, Passivation> entry : this.entities.entrySet()) {
             Passivation entity = entry.getValue();

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +56,8 @@ public final class StateEnvelope {
     private long evictedUpTo = NONE;
 
     private final SequencedMap<UUID, Receipt> receipts = new LinkedHashMap<>(0);
+
+    private final Map<UUID, UUID> keysByIdentity = new HashMap<>(0);
 
     private long receiptBytes;
 
@@ -118,6 +121,7 @@ public final class StateEnvelope {
                     Receipt receipt = entry.getValue();
                     entry.setValue(new Receipt(receipt.sentAt(), receipt.receivedAt(), receipt.reply(),
                             in.readBoolean() ? new UUID(in.readLong(), in.readLong()) : null));
+                    envelope.index(entry.getKey(), entry.getValue());
                 }
             }
             for (Map.Entry<UUID, Receipt> entry : envelope.receipts.entrySet()) {
@@ -280,6 +284,7 @@ public final class StateEnvelope {
         this.alarm = NONE;
         this.evictedUpTo = NONE;
         this.receipts.clear();
+        this.keysByIdentity.clear();
         this.receiptBytes = 0;
         this.writtenAt = 0;
     }
@@ -310,10 +315,9 @@ public final class StateEnvelope {
         if (identity == null) {
             return hash;
         }
-        for (Map.Entry<UUID, Receipt> entry : this.receipts.entrySet()) {
-            if (identity.equals(entry.getValue().identity()) || identity.equals(entry.getKey())) {
-                return entry.getKey();
-            }
+        UUID known = this.keysByIdentity.getOrDefault(identity, identity);
+        if (this.receipts.containsKey(known)) {
+            return known;
         }
         Receipt occupant = this.receipts.get(hash);
         return (occupant == null || occupant.identity() == null) ? hash : identity;
@@ -336,6 +340,7 @@ public final class StateEnvelope {
     public void putReceipt(UUID key, Receipt receipt) {
         removeReceipt(key);
         this.receipts.put(key, receipt);
+        index(key, receipt);
         this.receiptBytes += receipt.size();
         while (this.receipts.size() > 1) {
             Map.Entry<UUID, Receipt> oldest = this.receipts.firstEntry();
@@ -348,10 +353,17 @@ public final class StateEnvelope {
         }
     }
 
+    private void index(UUID key, Receipt receipt) {
+        if (receipt.identity() != null) {
+            this.keysByIdentity.put(receipt.identity(), key);
+        }
+    }
+
     public void removeReceipt(UUID key) {
         Receipt removed = this.receipts.remove(key);
         if (removed != null) {
             this.receiptBytes -= removed.size();
+            this.keysByIdentity.remove(removed.identity(), key);
         }
     }
 

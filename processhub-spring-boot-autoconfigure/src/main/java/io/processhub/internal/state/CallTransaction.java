@@ -98,7 +98,7 @@ public final class CallTransaction {
         static final Changes NONE = new Changes(null, null, List.of(), null);
 
         public boolean isEmpty() {
-            return equals(NONE);
+            return this.state == null && this.alarm == null && this.messages.isEmpty() && this.key == null;
         }
 
     }
