@@ -94,6 +94,12 @@ public final class MemberLauncher {
             return new DefaultNodeExtension(node) {
 
                 @Override
+                public void beforeJoin() {
+                    super.beforeJoin();
+                    MasterChangeListener.addTo(node);
+                }
+
+                @Override
                 public @Nullable MemberSocketInterceptor getSocketInterceptor(EndpointQualifier qualifier) {
                     return (Context.this.interceptor != null) ? Context.this.interceptor
                             : super.getSocketInterceptor(qualifier);

@@ -21,6 +21,8 @@
  * thread for each response.</li>
  * <li>{@link InitialLoadService} is a Hazelcast service. The public API cannot turn off
  * the initial load of a map with a store.</li>
+ * <li>{@link MasterChangeListener} runs a task on Hazelcast's migration thread. No
+ * property shortens that thread's sleep after the master has crashed.</li>
  * <li>{@link SteadyClock} extends Hazelcast's clock, which has no public interface.</li>
  * <li>{@link HazelcastInternals} reads Hazelcast's version, parses addresses as Hazelcast
  * does, and recognizes partition threads. There is no public equivalent that works before
