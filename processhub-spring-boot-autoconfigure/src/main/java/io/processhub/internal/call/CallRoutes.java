@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * new child before the local view does
  * @param activator activates an entity; returns the entity's claim if the local view
  * might not contain it yet
- * @param activatingMember returns the member that activates an entity when it receives a
- * call, or {@code null} if only a start request can determine that
+ * @param activatingMember returns the other member that activates an entity when it
+ * receives a call, or {@code null} if this member has to send a start request
  */
 public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>> members, BooleanSupplier quorum,
         Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry,

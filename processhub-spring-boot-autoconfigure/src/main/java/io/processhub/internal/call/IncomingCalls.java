@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
@@ -52,6 +53,9 @@ public final class IncomingCalls {
      */
     private final Map<Caller, Barrier> barriers = new ConcurrentHashMap<>();
 
+    /** The number of batches that wait for an activation. */
+    private final AtomicInteger activating = new AtomicInteger();
+
     private volatile long lastReceived = System.nanoTime() - QUIET.toNanos();
 
     public IncomingCalls(MemberId self, RegistryView view, Mailboxes mailboxes,
@@ -91,7 +95,7 @@ public final class IncomingCalls {
 
     /** Return whether no other member has sent calls recently. */
     boolean isQuiet() {
-        return System.nanoTime() - this.lastReceived >= QUIET.toNanos();
+        return System.nanoTime() - this.lastReceived >= QUIET.toNanos() && this.activating.get() == 0;
     }
 
     /** Return the JSON codec for arguments and replies. */
@@ -122,7 +126,10 @@ public final class IncomingCalls {
             CallReplies replies) {
         if (batch > 0 && ChildTraits.of(key).startsOnDemand() && this.view.find(key).isEmpty()) {
             // The caller sends no further batch until this one is accepted or returned.
-            this.activator.apply(key).whenComplete((_, _) -> deliver(caller, key, batch, round, calls, replies));
+            this.activating.incrementAndGet();
+            this.activator.apply(key)
+                .whenComplete((_, _) -> deliver(caller, key, batch, round, calls, replies))
+                .whenComplete((_, _) -> this.activating.decrementAndGet());
         }
         else {
             deliver(caller, key, batch, round, calls, replies);

@@ -270,7 +270,7 @@ final class StopRequests {
 
     private void onResponse(ChildKey key, long now, @Nullable Long startId, @Nullable ChildRecord row) {
         ChildRecord known = this.view.get(key);
-        if (row == null && known != null && !known.isSettled()) {
+        if (row == null && known != null && !known.isSettled() || isActivatedSince(row, known)) {
             return;
         }
         for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
@@ -284,7 +284,7 @@ final class StopRequests {
                 stop.holders = holders(row);
                 stop.removedAt = this.member.now();
             }
-            else if (stop.holders == null && !isActivatedSince(row, known)) {
+            else if (stop.holders == null) {
                 notFound(key, stop);
             }
         }

@@ -220,7 +220,7 @@ final class HubRun {
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
         this.entities = new Entities(self.id(), this.coordinator::members, this.view, this.requests::activate, types,
                 states);
-        IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, this.entities::activate,
+        IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, this::activateForCaller,
                 types.json());
         ChildObserver guardedObserver = new GuardedObserver(
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
@@ -284,6 +284,14 @@ final class HubRun {
         return isUpgraded() && this.gate.isOpen() && this.coordinator.quorum().held();
     }
 
+    /**
+     * A leaving member returns the calls at once, because it may be gone before the
+     * activation ends.
+     */
+    private CompletionStage<?> activateForCaller(ChildKey key) {
+        return this.gate.isOpen() ? this.entities.activate(key) : CompletableFuture.allOf();
+    }
+
     private @Nullable MemberId activatingMember(ChildKey key) {
         if (!ChildTraits.of(key).startsOnDemand() || !this.coordinator.quorum().held()
                 || !this.coordinator.effectiveSettings().strategies().usesRanges()) {
@@ -292,7 +300,9 @@ final class HubRun {
         List<Member> owners = this.ownership.distribution()
             .owners(List.of(EntityKeys.spec(key)), this.coordinator.acceptingMembers(), 1)
             .getOrDefault(key, List.of());
-        return owners.isEmpty() ? null : owners.getFirst().id();
+        // A call for this member stays queued, so that a timeout can report it as not
+        // executed.
+        return (owners.isEmpty() || owners.getFirst().id().equals(this.self.id())) ? null : owners.getFirst().id();
     }
 
     private CompletionStage<@Nullable ChildRecord> read(ChildKey key) {

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
@@ -140,7 +141,7 @@ public final class GrantTable {
     }
 
     /** Return the time until the overlapping reservations of other members expire. */
-    private long overlapMillisLeft(ChildKey key, MemberId holder, Instant now) {
+    long overlapMillisLeft(ChildKey key, MemberId holder, Instant now) {
         long left = 0;
         for (ChildKey other : this.overlaps.of(key)) {
             GrantEntry entry = this.entries.get(other);
@@ -327,7 +328,7 @@ public final class GrantTable {
         this.entries.forEach((key, top) -> {
             for (GrantEntry entry = top; entry != null; entry = entry.before) {
                 all.add(new VotingMessage.Grant(key, entry.epoch, entry.free ? null : entry.holder,
-                        (entry.free && EntityRanges.isRange(key)) ? entry.holder : null));
+                        (entry.free && (EntityRanges.isRange(key) || EntityKeys.isEntity(key))) ? entry.holder : null));
             }
         });
         return all;

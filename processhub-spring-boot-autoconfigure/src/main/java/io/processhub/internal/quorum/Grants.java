@@ -43,7 +43,8 @@ public final class Grants {
 
     private final GrantConsumer children;
 
-    private final GrantOverlaps overlaps;
+    /** This member's own votes, which predict those of the other voters. */
+    private final GrantTable table;
 
     private final HeldRanges ranges;
 
@@ -68,9 +69,8 @@ public final class Grants {
      */
     private final Set<ChildKey> used = new HashSet<>();
 
-    Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantOverlaps overlaps,
-            GrantConsumer children) {
-        this.overlaps = overlaps;
+    Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantTable table, GrantConsumer children) {
+        this.table = table;
         this.ranges = new HeldRanges(member, lease);
         this.member = member;
         this.times = times;
@@ -144,9 +144,10 @@ public final class Grants {
             return 0;
         }
         ChildKey range = EntityRanges.of(entity);
-        if (this.lease.epochOf(range) == 0 && mayRequest(range)) {
-            request(range,
-                    Math.max(this.member.freshEpoch(), Math.max(above, this.overlaps.highestEpoch(range, null)) + 1));
+        if (this.lease.epochOf(range) == 0 && mayRequest(range)
+                && this.table.overlapMillisLeft(range, this.member.self(), this.member.now()) == 0) {
+            request(range, Math.max(this.member.freshEpoch(),
+                    Math.max(above, this.table.overlaps().highestEpoch(range, null)) + 1));
         }
         return this.ranges.grant(entity, above);
     }
@@ -207,7 +208,7 @@ public final class Grants {
     }
 
     private long floor(ChildKey key, MemberId holder) {
-        return Math.max(Math.max(this.floors.getOrDefault(key, 0L), this.overlaps.highestEpoch(key, holder)),
+        return Math.max(Math.max(this.floors.getOrDefault(key, 0L), this.table.overlaps().highestEpoch(key, holder)),
                 this.voting.floor());
     }
 
@@ -340,6 +341,7 @@ public final class Grants {
         this.notBefore.remove(key);
         if (ask.holder.equals(this.member.self())) {
             this.lease.hold(key, epoch);
+            this.ranges.granted(key);
         }
         else {
             this.handed.put(key, new Handed(ask.holder, epoch, this.member.now()));

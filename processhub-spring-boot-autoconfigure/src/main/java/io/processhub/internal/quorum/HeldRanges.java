@@ -44,6 +44,9 @@ final class HeldRanges {
          */
         private long version;
 
+        /** Whether the members have changed since the range was requested. */
+        private boolean outdated;
+
     }
 
     /**
@@ -53,7 +56,7 @@ final class HeldRanges {
     long grant(ChildKey entity, long above) {
         ChildKey key = EntityRanges.of(entity);
         Range range = this.ranges.get(key);
-        if (range == null || !this.lease.covers(key) || this.releasing.containsKey(key)) {
+        if (range == null || !this.lease.coversRange(key) || this.releasing.containsKey(key)) {
             return 0;
         }
         long epoch = Math.max(range.epoch, above) + 1;
@@ -74,6 +77,7 @@ final class HeldRanges {
                 : this.ranges.get(rangeOf(key));
         if (range != null) {
             range.epoch = Math.max(range.epoch, epoch);
+            range.outdated &= !EntityRanges.isRange(key);
         }
     }
 
@@ -107,7 +111,16 @@ final class HeldRanges {
     }
 
     void releaseAll() {
+        this.ranges.values().forEach((range) -> range.outdated = true);
         this.ranges.keySet().forEach(this::release);
+    }
+
+    /** Release a range whose request was in flight during {@link #releaseAll()}. */
+    void granted(ChildKey key) {
+        Range range = this.ranges.get(key);
+        if (range != null && range.outdated) {
+            release(key);
+        }
     }
 
     /**

@@ -52,6 +52,12 @@ public final class Lease {
     /** The version of the holdings at which an entity was last added within a range. */
     private long lastWithinRange;
 
+    /**
+     * Whether the last renewal was ignored because of unreported entities. No more are
+     * added, so that the next one counts.
+     */
+    private boolean catchingUp;
+
     private Instant until = Instant.MIN;
 
     private Instant confirmedAt = Instant.MIN;
@@ -175,6 +181,11 @@ public final class Lease {
     void hold(ChildKey key, long epoch) {
         this.holdings.add(key, epoch);
         this.urgent = true;
+    }
+
+    /** Return whether entities may be added within a range. */
+    boolean coversRange(ChildKey range) {
+        return covers(range) && !this.catchingUp;
     }
 
     /**
@@ -305,7 +316,8 @@ public final class Lease {
         if (voterSet == null || votes < voterSet.quorum()) {
             return;
         }
-        if (exposesUnreported(round, votes - voterSet.quorum())) {
+        this.catchingUp = exposesUnreported(round, votes - voterSet.quorum());
+        if (this.catchingUp) {
             renewSoon();
             return;
         }

@@ -72,7 +72,7 @@ public final class QuorumProtocol {
             this.lease = new Lease(member, times, agreed);
             this.voterSetManager = new Proposer(member, times, strategy, agreed, this.lease, highestEpoch);
         }
-        this.grants = new Grants(member, times, this.voting, this.lease, this.table.overlaps(), children);
+        this.grants = new Grants(member, times, this.voting, this.lease, this.table, children);
         this.status = new QuorumStatus(member, times, strategy, guard, this.voting, this.lease);
         this.voter = new Voter(member, times, this.voting, this.table);
         this.partition = new PartialPartition(member, this.status);

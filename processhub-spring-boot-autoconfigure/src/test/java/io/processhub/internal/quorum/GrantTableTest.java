@@ -268,4 +268,15 @@ class GrantTableTest {
         assertThat(grants(reader, ANN, ENTITY, 6)).isTrue();
     }
 
+    @Test
+    void newVoterConfirmsARangeDespiteThePassivatedEntitiesOfItsHolder() {
+        renew(ANN, Map.of(RANGE, 5L, ENTITY, 6L));
+        renew(ANN, Map.of(ENTITY, 0L));
+        GrantTable reader = new GrantTable(RESERVATION_TIMEOUT);
+        reader.merge(this.table.all(), this.now);
+        assertThat(reader.renew(new VotingMessage.LeaseRequest(ANN, "", 1, Term.NONE, null, 1, -1, Map.of(RANGE, 5L)),
+                this.now))
+            .isEmpty();
+    }
+
 }

@@ -204,6 +204,23 @@ class GrantsTest {
         assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0)).isPositive();
         confirm(inFlight, Map.of(RANGE, 0L));
         assertThat(this.quorum.lease().until()).isEqualTo(until);
+        long next = requestRenewal();
+        this.quorum.lease().release(ENTITY);
+        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0)).isZero();
+        confirm(next, Map.of(RANGE, 0L));
+        assertThat(this.quorum.lease().until()).isAfter(until);
+    }
+
+    @Test
+    void rangeThatIsGrantedAfterTheMembersChangedIsReleased() {
+        this.quorum.grants().grantWithinRange(ENTITY, 0);
+        this.quorum.flush();
+        long sequence = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
+        this.quorum.membersChanged(false);
+        List.of(A, B).forEach((voter) -> answer(voter, sequence, Map.of()));
+        assertThat(this.quorum.lease().heldChildren()).containsExactly(RANGE);
+        this.quorum.flush();
+        assertThat(this.quorum.lease().heldChildren()).isEmpty();
     }
 
     @Test
