@@ -8,7 +8,7 @@ import java.util.Map;
 
 import io.processhub.benchmarks.cluster.ClusterBenchmark;
 import io.processhub.benchmarks.cluster.Comparison;
-import io.processhub.benchmarks.cluster.SqlBenchmark;
+import io.processhub.benchmarks.cluster.SideBySide;
 import io.processhub.benchmarks.growth.GrowthBenchmark;
 import io.processhub.benchmarks.limits.LimitBenchmark;
 import io.processhub.benchmarks.micro.MicroBenchmarks;
@@ -24,7 +24,7 @@ public final class Benchmarks {
     private static final List<Kind> KINDS = List.of(new Kind("peers", Comparison.PEERS, Comparison::peers),
             new Kind("scale", Comparison.SCALE, Comparison::scale),
             new Kind("cluster", ClusterBenchmark.DEFAULTS, ClusterBenchmark::measure),
-            new Kind("sql", SqlBenchmark.DEFAULTS, SqlBenchmark::measure),
+            new Kind("compare", SideBySide.DEFAULTS, SideBySide::measure),
             new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
             new Kind("growth", GrowthBenchmark.DEFAULTS, GrowthBenchmark::measure),
             new Kind("import", ImportBenchmark.DEFAULTS, ImportBenchmark::measure),

@@ -2,7 +2,6 @@ package io.processhub.benchmarks.cluster;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +35,10 @@ final class BenchCluster implements AutoCloseable {
 
     private final List<MemberProcess> launched = new ArrayList<>();
 
+    BenchCluster(Settings settings, Subject subject) {
+        this(settings, subject, Turns.of(1).getFirst());
+    }
+
     BenchCluster(Settings settings, Subject subject, Turns turns) {
         this.settings = settings;
         this.subject = subject;
@@ -49,6 +52,11 @@ final class BenchCluster implements AutoCloseable {
         for (int i = 0; i < count; i++) {
             added.add(launch(more));
         }
+        return add(added);
+    }
+
+    /** Wait for launched members and return their startup times in microseconds. */
+    List<Long> add(List<MemberProcess> added) {
         this.members.addAll(added);
         List<Long> micros = added.stream().map(MemberProcess::awaitReady).toList();
         awaitMembers();

@@ -38,15 +38,9 @@ public final class ClusterBenchmark {
         if (!Trial.PHASES.containsAll(options.list("only"))) {
             throw new IllegalArgumentException("only: " + options.text("only") + " (expected: " + Trial.PHASES + ")");
         }
-        List<String> jvm = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        jvm.removeIf((flag) -> flag.startsWith("-Xm") || flag.startsWith("-XX:+Use"));
-        jvm.add("-Xmx" + options.text("heap"));
-        jvm.add("-XX:+Use" + options.text("gc") + "GC");
-        // Otherwise a full collection leaves some garbage, which would count as used
-        // heap.
-        jvm.add("-XX:MarkSweepDeadRatio=0");
-        Settings settings = new Settings(options.list("only"), jvm, Path.of(options.text("out"), "logs"),
-                options.number("warmups"), options.number("repeats"), options.number("per-call"));
+        Settings settings = new Settings(options.list("only"), memberFlags(options),
+                Path.of(options.text("out"), "logs"), options.number("warmups"), options.number("repeats"),
+                options.number("per-call"));
         for (int run = 0; run < options.number("runs"); run++) {
             for (int children : options.numbers("children")) {
                 List<List<String>> groups = withTheirCommits(options.list("strategies"));
@@ -61,6 +55,20 @@ public final class ClusterBenchmark {
                 }
             }
         }
+    }
+
+    /**
+     * Return this JVM's flags, with the heap and the collector that the options select.
+     */
+    static List<String> memberFlags(Options options) {
+        List<String> jvm = new ArrayList<>(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        jvm.removeIf((flag) -> flag.startsWith("-Xm") || flag.startsWith("-XX:+Use"));
+        jvm.add("-Xmx" + options.text("heap"));
+        jvm.add("-XX:+Use" + options.text("gc") + "GC");
+        // Otherwise a full collection leaves some garbage, which would count as used
+        // heap.
+        jvm.add("-XX:MarkSweepDeadRatio=0");
+        return jvm;
     }
 
     private static List<List<String>> withTheirCommits(List<String> names) {
@@ -85,8 +93,7 @@ public final class ClusterBenchmark {
                         new Trial(report, settings, subject, children, turns).execute(run);
                     }
                     catch (IOException | RuntimeException ex) {
-                        System.out.println("FAILED: " + ex + "; see the logs in " + settings.logs().toAbsolutePath());
-                        report.add(Report.FAILED, subject.name(), children, "", 1);
+                        report.fail(subject.name(), ex);
                     }
                 });
             }

@@ -90,7 +90,9 @@ public final class Comparison {
             for (Row row : ROWS) {
                 Figure ours = row.of(report, OURS, children);
                 Figure pekko = row.of(report, PEKKO, children);
-                Figure ignite = row.of(report, IGNITE, children);
+                // Ignite skips the join and the leave, which warm up the others for the
+                // kill.
+                Figure ignite = row.what().startsWith("kill") ? null : row.of(report, IGNITE, children);
                 lines.add(line(row.title(), cell(ours), cell(pekko), cell(ignite), ratio(ours, pekko, 1),
                         ratio(ours, ignite, 1)));
             }
@@ -115,7 +117,7 @@ public final class Comparison {
         report.summarize(lines);
     }
 
-    private static String line(String... cells) {
+    static String line(String... cells) {
         return "| " + String.join(" | ", cells) + " |";
     }
 
@@ -123,7 +125,7 @@ public final class Comparison {
         return (figure != null) ? figure.text() : "–";
     }
 
-    private static String ratio(@Nullable Figure one, @Nullable Figure other, double factor) {
+    static String ratio(@Nullable Figure one, @Nullable Figure other, double factor) {
         Figure ratio = (one != null && other != null) ? one.dividedBy(other, factor) : null;
         return cell(ratio);
     }

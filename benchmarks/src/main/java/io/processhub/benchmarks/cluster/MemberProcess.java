@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -84,6 +85,11 @@ final class MemberProcess {
     String ask(String command) {
         send(command);
         return receive();
+    }
+
+    /** Execute a command whose response is a list of numbers. */
+    double[] numbers(String command) {
+        return Arrays.stream(ask(command).split(" ", -1)).mapToDouble(Double::parseDouble).toArray();
     }
 
     /** Send SIGKILL and return the time at which it was sent. */

@@ -1,94 +1,107 @@
 package io.processhub.benchmarks.cluster;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Arrays;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
 import io.processhub.benchmarks.Options;
+import io.processhub.benchmarks.member.DatabaseLink;
 import io.processhub.benchmarks.report.Report;
-import io.processhub.benchmarks.sql.SqlMember;
 
 /**
  * Compares entities with the SQL that they replace, and messages with confirmed calls, in
- * alternating slices.
+ * alternating slices on one cluster.
  */
-public final class SqlBenchmark {
+record SqlBenchmark(BenchCluster cluster, Options options, Report report) {
 
-    public static final Map<String, String> DEFAULTS = Map.of("runs", "3", "only",
-            "spread,one,keyed,ledger,messages,new", "warm-up-millis", "8000", "millis", "1500");
+    private static final String DELAYED = "-delayed";
 
-    private static final Map<String, String> WORKLOADS = Map.of("spread", "deposits over 1,000 active IDs", "one",
-            "deposits to one ID", "keyed", "deposits to one ID, with idempotency keys", "ledger",
-            "deposits over 1,000 active IDs, with a ledger row", "new", "deposits, each to a new ID");
+    private static final List<String> WORKLOADS = List.of("spread", "one", "keyed", "ledger", "new");
 
-    private final BenchCluster cluster;
+    /** The names of the deposit rows. */
+    static final List<String> ROWS = WORKLOADS.stream().flatMap((name) -> Stream.of(name, name + DELAYED)).toList();
 
-    private final Options options;
+    private static final Map<String, String> TITLES = Map.of("spread", "Deposits over 1,000 active IDs", "one",
+            "Deposits to one ID", "keyed", "Deposits to one ID, with idempotency keys", "ledger",
+            "`@Transactional` deposits over 1,000 IDs, with a ledger row", "new", "Deposits, each to a new ID");
 
-    private final Report report;
+    private static final List<String> SYSTEMS = List.of("state", "sql");
 
-    private SqlBenchmark(BenchCluster cluster, Options options, Report report) {
-        this.cluster = cluster;
-        this.options = options;
-        this.report = report;
-    }
+    private static final int SLICES = 4;
 
-    public static void measure(Options options, Report report) throws IOException {
-        Settings settings = new Settings(List.of(), List.of("-Xmx512m", "-XX:+UseSerialGC"),
-                Path.of(options.text("out"), "logs"), 0, 1, 1);
-        Subject subject = new Subject("entities", SqlMember.class, List.of(), Subject.named("entities").arguments(),
-                "purse", List.of());
+    /** Lets work that a slice has deferred end before the other system's slice. */
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    static void measure(Settings settings, Options options, Report report) throws IOException {
         try (Postgres database = new Postgres();
-                BenchCluster cluster = new BenchCluster(settings, subject, Turns.of(1).getFirst())) {
-            report.noteLoad();
-            cluster.add(2, "--benchmark.database=" + database.url());
+                BenchCluster cluster = new BenchCluster(settings, Subject.named("state"))) {
+            cluster.add(2, "--benchmark.database=" + database.url() + DatabaseLink.PARAMETER);
             cluster.first().ask("prepare");
             SqlBenchmark benchmark = new SqlBenchmark(cluster, options, report);
-            for (String workload : options.list("only")) {
-                if (workload.equals("messages")) {
-                    benchmark.messages("no delayed messages");
-                    benchmark.messages(cluster.first().ask("fill") + " delayed messages");
-                }
-                else {
-                    benchmark.deposits(workload);
-                }
+            benchmark.deposits(WORKLOADS.subList(0, WORKLOADS.size() - 1));
+            if (options.list("only").contains("messages")) {
+                benchmark.messages("no delayed messages");
+                benchmark.messages(cluster.first().ask("fill") + " delayed messages");
+            }
+            // New IDs come last, because they displace the active entities.
+            benchmark.deposits(List.of(WORKLOADS.getLast()));
+        }
+    }
+
+    /**
+     * Warm up all the workloads before measuring any, because a new one invalidates
+     * compiled code that they share.
+     */
+    private void deposits(List<String> workloads) {
+        List<String> rows = ROWS.stream()
+            .filter((row) -> this.options.list("only").contains(row) && workloads.contains(workload(row)))
+            .toList();
+        List<String> selected = rows.stream().map(SqlBenchmark::workload).distinct().toList();
+        for (int round = 0; round < SLICES; round++) {
+            selected.forEach((row) -> slices(row, 1, this.options.number("warm-up-millis") / SLICES / selected.size()));
+        }
+        for (int run = 0; run < this.options.number("runs"); run++) {
+            for (String row : rows) {
+                String what = TITLES.get(workload(row)) + (row.endsWith(DELAYED) ? ", 1 ms to the database" : "");
+                slices(row, SLICES, this.options.number("millis") / SLICES)
+                    .forEach((system, rates) -> add(what, system, "/s", Slices.mean(rates)));
             }
         }
     }
 
-    private double[] ask(String command) {
-        return Arrays.stream(this.cluster.first().ask(command).split(" ", -1))
-            .mapToDouble(Double::parseDouble)
-            .toArray();
+    private static String workload(String row) {
+        return row.replace(DELAYED, "");
     }
 
-    private void deposits(String workload) {
-        String what = Objects.requireNonNull(WORKLOADS.get(workload),
-                () -> "only: " + workload + " (expected: a part of " + DEFAULTS.get("only") + ")");
-        for (int run = 0; run <= this.options.number("runs"); run++) {
-            String slice = workload + " " + this.options.text((run == 0) ? "warm-up-millis" : "millis");
-            double entity = ask("rate entity " + slice)[0];
-            double sql = ask("rate sql " + slice)[0];
-            if (run > 0) {
-                add(what, "entity", "/s", entity);
-                add(what, "plain SQL", "/s", sql);
-                add(what, "ratio", "", entity / sql);
-            }
+    /** Return each system's rates, or none if a deposit has failed. */
+    private Map<String, double[]> slices(String row, int rounds, int millis) {
+        this.cluster.all("delay " + (row.endsWith(DELAYED) ? 1 : 0));
+        try {
+            return Slices.alternate(SYSTEMS, rounds, (system) -> {
+                LockSupport.parkNanos(PAUSE.toNanos());
+                return this.cluster.first().numbers("rate " + system + " " + workload(row) + " " + millis)[0];
+            });
+        }
+        catch (IllegalStateException ex) {
+            this.report.fail(row, ex);
+            return Map.of();
+        }
+        finally {
+            this.cluster.all("delay 0");
         }
     }
 
     private void messages(String condition) {
-        ask("latency 1000");
+        this.cluster.first().ask("latency 1000");
         for (int run = 0; run < this.options.number("runs"); run++) {
-            double[] micros = ask("latency 200");
-            add("confirmed call, p50, " + condition, "entity", "µs", micros[0]);
-            add("commit to execution, p50, " + condition, "entity", "µs", micros[1]);
-            add("commit to execution, p50, " + condition, "ratio", "", micros[1] / micros[0]);
+            double[] micros = this.cluster.first().numbers("latency 200");
+            add("From commit to execution, p50, " + condition, "state", "µs", micros[1]);
+            add("From commit to execution, p50, " + condition, "confirmed call", "µs", micros[0]);
         }
-        add("heap of both members, " + condition, "entity", "MB",
+        add("Heap of both members, " + condition, "state", "MB",
                 this.cluster.all("heap").stream().mapToDouble(Double::parseDouble).sum() / 1e6);
     }
 

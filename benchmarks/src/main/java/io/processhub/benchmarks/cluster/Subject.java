@@ -50,7 +50,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
      * Return the subject with the given name: a partition tolerance strategy, {@code
      * patient} (a heartbeat timeout that tolerates long GC pauses), {@code tls},
      * {@code hot-swap}, {@code handover} (hot swap with state), {@code threadless}
-     * (children without a thread), {@code entities}, {@code pekko}, {@code pekko-jdbc} or
+     * (children without a thread), {@code entities} (which call {@code save}),
+     * {@code state} (entities with a {@code State}), {@code pekko}, {@code pekko-jdbc} or
      * {@code ignite}. A suffix, as in {@code divergence@38d1d94}, selects the library of
      * that commit.
      */
@@ -63,6 +64,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
                 new Subject(name, PekkoDurableMember.class, List.of(), List.of(), "wallet", List.of("writes"));
             case "entities" -> hub(name, "wallet", List.of("writes"), TOLERANCE + "strategy=database",
                     "--processhub.durability.store=jdbc", "--processhub.durability.initialize-schema=always");
+            case "state" ->
+                new Subject(name, SqlMember.class, List.of(), named("entities").arguments(), "purse", List.of());
             case "threadless" -> hub(name, "threadless", Trial.USUAL);
             case "hot-swap" -> hub(name, "idle", List.of("join"), HOT);
             case "handover" ->

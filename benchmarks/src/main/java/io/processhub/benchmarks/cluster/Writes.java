@@ -51,7 +51,7 @@ final class Writes {
 
     private long firstCalls(int entities) {
         Summary.awaitRunning(this.cluster, 0);
-        return Long.parseLong(this.cluster.first().ask("deposit-once " + Math.min(entities, FIRST_CALLS)));
+        return Long.parseLong(this.cluster.first().ask("deposit-once 0 " + Math.min(entities, FIRST_CALLS) + " 1"));
     }
 
 }

@@ -1,6 +1,5 @@
 package io.processhub.benchmarks.member;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,14 +34,15 @@ public final class Deposits {
     /**
      * Register {@code activate WALLETS CALLERS} and
      * {@code deposit WALLETS CALLERS MILLIS} for the active wallets, and
-     * {@code deposit-once WALLETS} for the others.
+     * {@code deposit-once FIRST WALLETS CALLERS} for the others.
      */
     public void offer(Console console) {
         console.on("activate", (words) -> activate(ids("a", words.getFirst()), Integer.parseInt(words.get(1))))
             .on("deposit",
                     (words) -> new Callers((id) -> deposit(ACTIVE, id), ids("a", words.getFirst()))
                         .measure(Integer.parseInt(words.get(1)), Long.parseLong(words.get(2))))
-            .on("deposit-once", (words) -> depositOnce(ids("p", words.getFirst())));
+            .on("deposit-once", (words) -> depositOnce(Integer.parseInt(words.getFirst()),
+                    Integer.parseInt(words.get(1)), Integer.parseInt(words.get(2))));
     }
 
     private static List<String> ids(String prefix, String count) {
@@ -65,15 +65,13 @@ public final class Deposits {
         return balance;
     }
 
-    /** Deposit into each wallet in turn, and return the median latency in nanoseconds. */
-    private long depositOnce(List<String> ids) {
-        long[] nanos = new long[ids.size()];
-        for (int i = 0; i < nanos.length; i++) {
+    /** Deposit into each wallet once, and return the median latency in nanoseconds. */
+    private long depositOnce(int first, int count, int callers) {
+        long[] nanos = IntStream.range(first, first + count).boxed().gather(Gatherers.mapConcurrent(callers, (i) -> {
             long began = System.nanoTime();
-            deposit(PASSIVATING, ids.get(i));
-            nanos[i] = System.nanoTime() - began;
-        }
-        Arrays.sort(nanos);
+            deposit(PASSIVATING, "p" + i);
+            return System.nanoTime() - began;
+        })).mapToLong(Long::longValue).sorted().toArray();
         return nanos[nanos.length / 2];
     }
 

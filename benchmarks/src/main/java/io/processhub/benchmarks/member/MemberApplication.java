@@ -48,6 +48,10 @@ public class MemberApplication {
         new MemberCommands(hub, context.getBean(HazelcastInstance.class)).offer(console);
         new Deposits((type, id) -> hub.entity(Wallet.class, id, CallOptions.defaults().withEntityType(type)))
             .offer(console);
+        new Traffic(context.getBean(HazelcastInstance.class),
+                (id, options) -> hub.entity(Wallet.class, id, options.withEntityType(Deposits.ACTIVE)).deposit(1),
+                (id) -> hub.entity(Echo.class, id, CallOptions.defaults().withEntityType(Deposits.ACTIVE)).echo("ping"))
+            .offer(console);
         console.on("leave", (_) -> Journal.now() + " " + closed(context))
             .serve(context.getBean(Journal.class), (child) -> hub.ask(child, "ping", String.class).join());
     }

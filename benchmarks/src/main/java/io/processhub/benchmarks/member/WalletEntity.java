@@ -10,7 +10,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 /** A durable entity that confirms each deposit. */
 @HubProcess(value = Deposits.ACTIVE, idleTimeout = "10m")
 @ConditionalOnProperty("processhub.durability.store")
-class WalletEntity implements Wallet, Handover<WalletEntity.Balance> {
+class WalletEntity implements Wallet, Echo, Handover<WalletEntity.Balance> {
 
     private final ChildContext<Void> child;
 
@@ -28,6 +28,11 @@ class WalletEntity implements Wallet, Handover<WalletEntity.Balance> {
         this.balance = new Balance(this.balance.cents() + cents);
         this.child.save(this.balance);
         return this.balance.cents();
+    }
+
+    @Override
+    public String echo(String text) {
+        return text;
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.processhub.benchmarks.peers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -54,11 +56,21 @@ public final class IgniteMember {
         int port = Integer.parseInt(args[1]);
         Ignite ignite = Ignition.start(configuration(args[0], port, args[2]));
         JOURNAL.membersChanged();
+        Map<String, Echo> proxies = new ConcurrentHashMap<>();
         console.on("id", (_) -> args[2])
+            .on("age",
+                    (_) -> ignite.cluster()
+                        .nodes()
+                        .stream()
+                        .filter((node) -> node.order() < ignite.cluster().localNode().order())
+                        .count())
             .on("members", (words) -> awaitMembers(ignite, Integer.parseInt(words.getFirst())))
             .on("start", (words) -> start(ignite, Integer.parseInt(words.get(1))))
             .on("leave", (_) -> Journal.now() + " " + left())
-            .serve(JOURNAL, (child) -> ignite.services().serviceProxy(child, Echo.class, false).echo("ping"));
+            .serve(JOURNAL,
+                    (child) -> proxies
+                        .computeIfAbsent(child, (name) -> ignite.services().serviceProxy(name, Echo.class, false))
+                        .echo("ping"));
     }
 
     /**

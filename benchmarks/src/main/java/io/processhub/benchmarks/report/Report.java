@@ -73,6 +73,12 @@ public final class Report {
             .add(sample);
     }
 
+    /** Count a failed measurement and print its cause. */
+    public void fail(String subject, Exception cause) {
+        System.out.println("FAILED: " + cause + "; see the logs in " + this.folder.resolve("logs").toAbsolutePath());
+        add(FAILED, subject, 0, "", 1);
+    }
+
     /** Record the machine's current load. */
     public void noteLoad() {
         this.loads.add(Machine.load());

@@ -12,6 +12,7 @@ import io.processhub.State;
 import io.processhub.benchmarks.member.Console;
 import io.processhub.benchmarks.member.Journal;
 import io.processhub.benchmarks.member.MemberCommands;
+import io.processhub.benchmarks.member.Traffic;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
@@ -53,6 +54,10 @@ public class SqlMember {
         new MemberCommands(hub, context.getBean(HazelcastInstance.class)).offer(console);
         new Workloads(hub, context.getBean(JdbcTemplate.class),
                 new TransactionTemplate(context.getBean(JdbcTransactionManager.class)))
+            .offer(console);
+        new Traffic(context.getBean(HazelcastInstance.class),
+                (id, options) -> hub.entity(Purse.class, id, options).deposit(),
+                (id) -> hub.entity(Purse.class, id).lastDepositAt())
             .offer(console);
         console.serve(new Journal());
     }
