@@ -7,7 +7,9 @@ import java.util.List;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
+import com.hazelcast.spi.exception.RetryableException;
 import com.hazelcast.spi.exception.TargetNotMemberException;
+import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.operationservice.ExceptionAction;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import io.processhub.internal.hazelcast.wire.Wire;
@@ -20,7 +22,8 @@ import org.slf4j.Logger;
 
 /**
  * A Hazelcast operation that delivers a batch of messages, in order, to a hub on another
- * Hazelcast member. The response indicates whether that member runs the hub.
+ * Hazelcast member. The response indicates whether that member runs the hub. A one-way
+ * delivery has no response; see {@link Receipts}.
  */
 public final class Delivery extends Operation implements IdentifiedDataSerializable {
 
@@ -28,30 +31,44 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     private static final LogRateLimiter REPETITIONS = new LogRateLimiter();
 
-    private record Content(String hubId, boolean urgent, List<byte[]> messages) {
+    /** The response if the hub does not run, but received the first message earlier. */
+    public static final String ONLY_FIRST = "only-first";
+
+    /**
+     * The serialized form.
+     *
+     * @param number the number of the first message, or 0 if it is sent only once
+     * @param receipt the sender's {@link Receipts#receipt()}, or 0 for none
+     */
+    private record Content(String hubId, boolean urgent, List<byte[]> messages, long number, long receipt,
+            boolean oneWay) {
     }
 
-    private String hubId = "";
+    private Content content;
 
-    private boolean urgent;
-
-    private List<? extends Payload> sent = List.of();
-
-    private final List<Message> received = new ArrayList<>();
-
-    private boolean delivered;
+    private Object response = false;
 
     public Delivery() {
+        this("", false, List.of(), 0);
     }
 
     /**
      * Create a delivery to the hub with the given ID.
      * @param urgent whether it may overtake other traffic to the target node
+     * @param sent the messages, of which only the first may have a number
      */
-    public Delivery(String hubId, boolean urgent, List<? extends Payload> sent) {
-        this.hubId = hubId;
-        this.urgent = urgent;
-        this.sent = sent;
+    public Delivery(String hubId, boolean urgent, List<? extends Payload> sent, long receipt) {
+        this(new Content(hubId, urgent, sent.stream().map(Payload::bytes).toList(),
+                sent.isEmpty() ? 0 : sent.getFirst().number(), receipt, false));
+    }
+
+    private Delivery(Content content) {
+        this.content = content;
+    }
+
+    /** Create a delivery of one numbered message that has no response. */
+    public static Delivery oneWay(String hubId, Payload sent, long receipt) {
+        return new Delivery(new Content(hubId, false, List.of(sent.bytes()), sent.number(), receipt, true));
     }
 
     /** Return the key of a hub's listener in the Hazelcast instance's user context. */
@@ -61,21 +78,60 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     @Override
     public boolean isUrgent() {
-        return this.urgent;
+        return this.content.urgent();
     }
 
     @Override
     public void run() {
-        Object hub = getNodeEngine().getHazelcastInstance().getUserContext().get(address(this.hubId));
+        Receipts receipts = new MemberNode(((NodeEngineImpl) getNodeEngine()).getNode()).receipts(this.content.hubId(),
+                getCallerUuid());
+        receipts.confirm(this.content.receipt());
+        if (isUrgent()) {
+            deliver(receipts);
+            return;
+        }
+        // The next delivery must wait if another thread is still passing on a one-way
+        // message.
+        synchronized (receipts) {
+            deliver(receipts);
+        }
+    }
+
+    private void deliver(Receipts receipts) {
+        Object hub = getNodeEngine().getHazelcastInstance().getUserContext().get(address(this.content.hubId()));
+        if (hub == null && this.content.oneWay()) {
+            // Without a receipt, the sender repeats the message and gets a response.
+            return;
+        }
+        boolean repeated = this.content.number() != 0 && !receipts.settle(this.content.number());
         if (hub instanceof Cluster.Listener listener) {
-            this.received.forEach(listener::received);
-            this.delivered = true;
+            List<byte[]> messages = this.content.messages();
+            List<Message> received = new ArrayList<>(messages.size());
+            messages.subList(repeated ? 1 : 0, messages.size()).forEach((message) -> read(message, received));
+            received.forEach(listener::received);
+            this.response = true;
+        }
+        else if (repeated) {
+            this.response = ONLY_FIRST;
         }
     }
 
     @Override
+    public boolean returnsResponse() {
+        return !this.content.oneWay();
+    }
+
+    @Override
     public Object getResponse() {
-        return this.delivered;
+        return this.response;
+    }
+
+    /** Do not warn about a one-way delivery that is rejected, because it is repeated. */
+    @Override
+    public void logError(Throwable failure) {
+        if (returnsResponse() || !(failure instanceof RetryableException)) {
+            super.logError(failure);
+        }
     }
 
     /**
@@ -100,25 +156,20 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     @Override
     protected void writeInternal(ObjectDataOutput out) throws IOException {
-        List<byte[]> messages = new ArrayList<>(this.sent.size());
-        this.sent.forEach((payload) -> messages.add(payload.bytes()));
-        Wire.write(out, new Content(this.hubId, this.urgent, messages));
+        Wire.write(out, this.content);
     }
 
     @Override
     protected void readInternal(ObjectDataInput in) throws IOException {
-        Content content = Wire.read(in, Content.class);
-        this.hubId = content.hubId();
-        this.urgent = content.urgent();
-        content.messages().forEach(this::read);
+        this.content = Wire.read(in, Content.class);
     }
 
     /**
      * Skip a message that this version cannot read. The protocol tolerates lost messages.
      */
-    private void read(byte[] message) {
+    private static void read(byte[] message, List<Message> received) {
         try {
-            this.received.add(Wire.value(Message.class, message));
+            received.add(Wire.value(Message.class, message));
         }
         catch (RuntimeException ex) {
             String again = REPETITIONS.next(String.valueOf(ex.getMessage()), ex, System.nanoTime());
@@ -129,10 +180,13 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
         }
     }
 
-    /** A message that is serialized when the delivery is written. */
+    /** An outgoing message. */
     public interface Payload {
 
         byte[] bytes();
+
+        /** Return the number that identifies copies of this message, or 0 for none. */
+        long number();
 
     }
 

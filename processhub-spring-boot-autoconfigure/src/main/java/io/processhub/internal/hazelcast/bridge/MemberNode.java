@@ -3,8 +3,10 @@ package io.processhub.internal.hazelcast.bridge;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
@@ -16,7 +18,6 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.instance.impl.Node;
@@ -63,6 +64,11 @@ public final class MemberNode {
     /** Return the join settings of the network configuration that is in effect. */
     public JoinConfig joinConfig() {
         return ConfigAccessor.getActiveMemberNetworkConfig(config()).getJoin();
+    }
+
+    /** Return this member's ID, which changes when it merges into another cluster. */
+    public UUID id() {
+        return this.node.getThisUuid();
     }
 
     public Address address() {
@@ -129,15 +135,33 @@ public final class MemberNode {
     /**
      * Send messages to a member. The callback runs on the thread that completes the call.
      */
-    public void send(Delivery delivery, Member target, BiConsumer<Boolean, @Nullable Throwable> callback) {
+    public void send(Delivery delivery, Member target, BiConsumer<Object, @Nullable Throwable> callback) {
         this.node.getNodeEngine()
             .getOperationService()
-            .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, delivery, target.getAddress())
+            .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, delivery.setCallerUuid(id()), target.getAddress())
             // The next delivery is sent from one of Hazelcast's response threads, which
             // may make only asynchronous calls.
             .setAsync()
-            .<Boolean>invoke()
+            .invoke()
             .whenCompleteAsync(callback, ConcurrencyUtil.CALLER_RUNS);
+    }
+
+    /** Send a {@linkplain Delivery#oneWay one-way} delivery to a member. */
+    public void sendOneWay(Delivery delivery, Member target) {
+        this.node.getNodeEngine().getOperationService().send(delivery.setCallerUuid(id()), target.getAddress());
+    }
+
+    /** Return a hub's receipts for another member. */
+    public Receipts receipts(String hubId, UUID other) {
+        @SuppressWarnings("unchecked")
+        Map<UUID, Receipts> all = (Map<UUID, Receipts>) this.node.hazelcastInstance.getUserContext()
+            .computeIfAbsent("processhub.receipts." + hubId, (_) -> new ConcurrentHashMap<>());
+        Receipts known = all.get(other);
+        if (known != null) {
+            return known;
+        }
+        all.keySet().removeIf((id) -> member(id) == null);
+        return all.computeIfAbsent(other, (_) -> new Receipts());
     }
 
     /** Return the addresses of the members that have a connection to this member. */

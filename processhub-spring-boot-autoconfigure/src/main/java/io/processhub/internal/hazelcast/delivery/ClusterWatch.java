@@ -175,6 +175,8 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      * have changed, but the maps now contain the data of both sides.
      */
     private synchronized void publishNodesAfterMerge() {
+        // This node has a new ID, so its queues and their receipts no longer apply.
+        this.present.accept(List.of());
         this.merging = false;
         this.lastNodes = List.of();
         publishNodes();

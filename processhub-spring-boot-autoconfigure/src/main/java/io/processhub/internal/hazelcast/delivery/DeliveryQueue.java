@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +15,11 @@ import org.slf4j.Logger;
  * Sends messages to one Hazelcast member in order. Messages are sent in batches, called
  * deliveries. Only one delivery is in flight at a time, because Hazelcast may reorder
  * concurrent operations. Messages that are queued meanwhile form the next delivery.
+ * <p>
+ * An idle queue sends a single call or reply one-way, and expects a receipt with the next
+ * delivery in the opposite direction. If another message is queued before the receipt
+ * arrives, or none arrives in time, the next delivery begins with a copy of that message.
+ * No message therefore waits for a receipt or overtakes a one-way message.
  * <p>
  * If a delivery is not acknowledged within a timeout, the next one is sent anyway,
  * because Hazelcast would take about 15 s to report a broken connection. The
@@ -33,40 +37,81 @@ final class DeliveryQueue {
     /** Limits how long one delivery occupies the connection. */
     private static final int MAX_BATCH_BYTES = 256 * 1024;
 
+    private static final Duration RECEIPT_TIMEOUT = Duration.ofMillis(20);
+
     private final String node;
+
+    private final boolean urgent;
+
+    private final DeliveryTimer receiptTimer = new DeliveryTimer(RECEIPT_TIMEOUT);
 
     private final DeliveryTimer timer;
 
-    private final Function<List<Parcel>, CompletableFuture<?>> delivery;
+    private final DeliveryQueues.Carrier carrier;
 
     private final Queue<Parcel> waiting = new ArrayDeque<>();
 
     private boolean busy;
 
     /**
+     * The latest one-way message. It is set only while nothing else is queued or in
+     * flight.
+     */
+    private @Nullable Parcel unconfirmed;
+
+    /** Whether the previous delivery reached the hub. */
+    private volatile boolean reachable;
+
+    /**
      * Create an empty queue.
      * @param timeout how long an unacknowledged delivery delays the next one
-     * @param delivery starts a delivery; the result completes when it has arrived or
-     * failed
+     * @param urgent whether the deliveries may overtake other traffic to the node
      */
-    DeliveryQueue(String node, Duration timeout, Function<List<Parcel>, CompletableFuture<?>> delivery) {
+    DeliveryQueue(String node, Duration timeout, boolean urgent, DeliveryQueues.Carrier carrier) {
         this.node = node;
         this.timer = new DeliveryTimer(timeout);
-        this.delivery = delivery;
+        this.urgent = urgent;
+        this.carrier = carrier;
     }
 
     void send(List<Parcel> parcels) {
-        if (parcels.isEmpty()) {
-            return;
+        if (parcels.size() > 1 || (parcels.size() == 1 && !sendOneWay(parcels.getFirst()))) {
+            enqueue(parcels);
         }
+    }
+
+    private boolean sendOneWay(Parcel parcel) {
+        if (!this.reachable || !this.carrier.receipts().areSupported() || !parcel.suitsOneWay()) {
+            return false;
+        }
+        Parcel numbered;
+        synchronized (this.waiting) {
+            if (!isIdle()) {
+                return false;
+            }
+            numbered = parcel.numbered();
+            this.unconfirmed = numbered;
+        }
+        CompletableFuture<?> overdue = new CompletableFuture<>();
+        overdue.whenComplete((_, _) -> enqueue(List.of()));
+        this.receiptTimer.watch(overdue);
+        this.carrier.sendOneWay(numbered);
+        return true;
+    }
+
+    private void enqueue(List<Parcel> parcels) {
         synchronized (this.waiting) {
             if (this.waiting.size() >= MAX_QUEUED) {
                 log.debug("Dropped {} messages to node {}: {} are already queued.", parcels.size(), this.node,
                         this.waiting.size());
                 return;
             }
+            if (awaitsReceipt()) {
+                this.waiting.add(this.unconfirmed);
+            }
+            this.unconfirmed = null;
             this.waiting.addAll(parcels);
-            if (this.busy) {
+            if (this.busy || this.waiting.isEmpty()) {
                 return;
             }
             this.busy = true;
@@ -77,8 +122,12 @@ final class DeliveryQueue {
     /** Return whether no message is queued or in flight. */
     boolean isIdle() {
         synchronized (this.waiting) {
-            return !this.busy;
+            return !this.busy && !awaitsReceipt();
         }
+    }
+
+    private boolean awaitsReceipt() {
+        return this.unconfirmed != null && !this.carrier.receipts().isConfirmed(this.unconfirmed.number());
     }
 
     private void deliver() {
@@ -87,6 +136,7 @@ final class DeliveryQueue {
             CompletableFuture<?> begun = begin(parcels);
             this.timer.watch(begun);
             begun.whenComplete((delivered, failure) -> {
+                this.reachable = Boolean.TRUE.equals(delivered);
                 if (failure != null) {
                     log.debug("{} messages to node {} were not acknowledged.", parcels.size(), this.node, failure);
                 }
@@ -101,7 +151,7 @@ final class DeliveryQueue {
      */
     private CompletableFuture<?> begin(List<Parcel> parcels) {
         try {
-            return this.delivery.apply(parcels);
+            return this.carrier.deliver(this.urgent, parcels);
         }
         catch (RuntimeException | Error ex) {
             return CompletableFuture.failedFuture(ex);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.processhub.internal.hazelcast.bridge.Receipts;
 import io.processhub.internal.protocol.VotingMessage;
 
 /**
@@ -37,16 +38,21 @@ record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
         /**
          * Start a delivery.
          * @param urgent whether it may overtake other traffic to the node
-         * @return a future that completes when the delivery has arrived or failed
+         * @return a future that completes when the delivery has arrived or failed, with
+         * {@code true} if the hub received it
          */
-        CompletableFuture<?> deliver(String node, boolean urgent, List<Parcel> parcels);
+        CompletableFuture<?> deliver(boolean urgent, List<Parcel> parcels);
+
+        /** Send a numbered message without requesting an acknowledgment. */
+        void sendOneWay(Parcel parcel);
+
+        Receipts receipts();
 
     }
 
     static DeliveryQueues to(String node, Carrier carrier) {
-        return new DeliveryQueues(
-                new DeliveryQueue(node, VOTE_TIMEOUT, (parcels) -> carrier.deliver(node, true, parcels)),
-                new DeliveryQueue(node, TIMEOUT, (parcels) -> carrier.deliver(node, false, parcels)));
+        return new DeliveryQueues(new DeliveryQueue(node, VOTE_TIMEOUT, true, carrier),
+                new DeliveryQueue(node, TIMEOUT, false, carrier));
     }
 
     void send(List<Parcel> parcels) {

@@ -26,8 +26,8 @@ final class DeliveryTimer {
     }
 
     /**
-     * Fail a delivery unless it completes in time. The previous delivery must have
-     * completed.
+     * Fail a delivery unless it completes in time. The previous delivery is no longer
+     * watched.
      */
     synchronized void watch(CompletableFuture<?> delivery) {
         this.latest = delivery;

@@ -18,6 +18,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.hazelcast.bridge.Receipts;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.EscapingLogger;
@@ -144,9 +145,9 @@ public final class HazelcastCluster implements Cluster {
         List<CompletableFuture<Boolean>> responses = new ArrayList<>();
         for (Member member : this.hazelcast.getCluster().getMembers()) {
             if (!member.localMember()) {
-                CompletableFuture<Boolean> response = new CompletableFuture<>();
-                invoke(member.getUuid().toString(), new Delivery(this.hubId, false, List.of()), response);
-                responses.add(response.orTimeout(1, TimeUnit.SECONDS).exceptionally((_) -> false));
+                CompletableFuture<Object> response = new CompletableFuture<>();
+                invoke(member.getUuid().toString(), new Delivery(this.hubId, false, List.of(), 0), response);
+                responses.add(response.orTimeout(1, TimeUnit.SECONDS).handle((runs, _) -> Boolean.TRUE.equals(runs)));
             }
         }
         return responses.stream().anyMatch(CompletableFuture::join);
@@ -180,7 +181,7 @@ public final class HazelcastCluster implements Cluster {
                 undelivered(parcels);
             }
             else {
-                this.queues.computeIfAbsent(node, (id) -> DeliveryQueues.to(id, this::deliver)).send(parcels);
+                this.queues.computeIfAbsent(node, (id) -> DeliveryQueues.to(id, new Link(id))).send(parcels);
             }
         }
         catch (RuntimeException ex) {
@@ -225,21 +226,7 @@ public final class HazelcastCluster implements Cluster {
         }
     }
 
-    private CompletableFuture<?> deliver(String node, boolean urgent, List<Parcel> parcels) {
-        CompletableFuture<Boolean> answer = new CompletableFuture<>();
-        invoke(node, new Delivery(this.hubId, urgent, parcels), answer);
-        answer.thenAccept((delivered) -> {
-            if (!delivered) {
-                absent(node);
-                undelivered(parcels);
-            }
-        });
-        // Return a copy, because the queue fails the returned future on timeout. The
-        // callback above must still run if the response arrives after that timeout.
-        return answer.copy();
-    }
-
-    private void invoke(String node, Delivery delivery, CompletableFuture<Boolean> answer) {
+    private void invoke(String node, Delivery delivery, CompletableFuture<Object> answer) {
         try {
             Member member = member(node);
             if (member == null) {
@@ -253,7 +240,7 @@ public final class HazelcastCluster implements Cluster {
         }
     }
 
-    private static void complete(CompletableFuture<Boolean> answer, Boolean delivered, @Nullable Throwable failure) {
+    private static void complete(CompletableFuture<Object> answer, Object delivered, @Nullable Throwable failure) {
         if (failure != null) {
             answer.completeExceptionally(failure);
         }
@@ -269,6 +256,57 @@ public final class HazelcastCluster implements Cluster {
         catch (IllegalArgumentException ex) {
             return null;
         }
+    }
+
+    /** Carries this hub's deliveries to one node. */
+    private final class Link implements DeliveryQueues.Carrier {
+
+        private final String node;
+
+        private final MemberNode local = MemberNode.of(HazelcastCluster.this.hazelcast);
+
+        private final UUID localId = this.local.id();
+
+        private final Receipts receipts;
+
+        Link(String node) {
+            this.node = node;
+            this.receipts = this.local.receipts(HazelcastCluster.this.hubId, UUID.fromString(node));
+        }
+
+        @Override
+        public Receipts receipts() {
+            return this.receipts;
+        }
+
+        @Override
+        public CompletableFuture<?> deliver(boolean urgent, List<Parcel> queued) {
+            // The target would not recognize a copy that arrives from another node ID.
+            List<Parcel> parcels = this.localId.equals(this.local.id()) ? queued
+                    : queued.stream().filter((parcel) -> parcel.number() == 0).toList();
+            CompletableFuture<Object> answer = new CompletableFuture<>();
+            invoke(this.node, new Delivery(HazelcastCluster.this.hubId, urgent, parcels, this.receipts.receipt()),
+                    answer);
+            answer.thenAccept((response) -> {
+                if (!response.equals(true)) {
+                    absent(this.node);
+                    undelivered(parcels.subList(response.equals(Delivery.ONLY_FIRST) ? 1 : 0, parcels.size()));
+                }
+            });
+            // Return a copy, because the queue fails the returned future on timeout. The
+            // callback above must still run if the response arrives after that timeout.
+            return answer.copy();
+        }
+
+        @Override
+        public void sendOneWay(Parcel parcel) {
+            Member member = member(this.node);
+            if (member != null) {
+                this.local.sendOneWay(Delivery.oneWay(HazelcastCluster.this.hubId, parcel, this.receipts.receipt()),
+                        member);
+            }
+        }
+
     }
 
 }

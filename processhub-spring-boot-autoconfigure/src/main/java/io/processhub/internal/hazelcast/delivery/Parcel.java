@@ -1,7 +1,9 @@
 package io.processhub.internal.hazelcast.delivery;
 
 import io.processhub.internal.hazelcast.bridge.Delivery;
+import io.processhub.internal.hazelcast.bridge.Receipts;
 import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.Message;
 import org.jspecify.annotations.Nullable;
 
@@ -11,12 +13,46 @@ import org.jspecify.annotations.Nullable;
  */
 final class Parcel implements Delivery.Payload {
 
+    /** Limits the cost of sending a message twice. */
+    private static final int MAX_ONE_WAY_BYTES = 4096;
+
     private final Message message;
+
+    private final long number;
 
     private byte @Nullable [] bytes;
 
     Parcel(Message message) {
+        this(message, 0, null);
+    }
+
+    private Parcel(Message message, long number, byte @Nullable [] bytes) {
         this.message = message;
+        this.number = number;
+        this.bytes = bytes;
+    }
+
+    /**
+     * Return whether this is a small message that a message in return usually follows.
+     */
+    boolean suitsOneWay() {
+        try {
+            return this.message instanceof CallMessage && bytes().length <= MAX_ONE_WAY_BYTES;
+        }
+        catch (RuntimeException ex) {
+            // The queue reports the failure when it builds the delivery.
+            return false;
+        }
+    }
+
+    /** Return a copy with a new number. */
+    Parcel numbered() {
+        return new Parcel(this.message, Receipts.nextNumber(), bytes());
+    }
+
+    @Override
+    public long number() {
+        return this.number;
     }
 
     Message message() {

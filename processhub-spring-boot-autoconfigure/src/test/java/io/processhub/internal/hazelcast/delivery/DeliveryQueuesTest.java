@@ -8,15 +8,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 
+import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.hazelcast.bridge.Receipts;
+import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -25,10 +30,29 @@ class DeliveryQueuesTest {
 
     private final List<Sent> sent = new CopyOnWriteArrayList<>();
 
-    private final DeliveryQueues queues = DeliveryQueues.to("node", (node, urgent, parcels) -> {
-        Sent delivery = new Sent(urgent, List.copyOf(parcels), new CompletableFuture<>());
-        this.sent.add(delivery);
-        return delivery.confirmation;
+    private final List<Parcel> oneWay = new CopyOnWriteArrayList<>();
+
+    private final Receipts receipts = new Receipts();
+
+    private final DeliveryQueues queues = DeliveryQueues.to("node", new DeliveryQueues.Carrier() {
+
+        @Override
+        public CompletableFuture<?> deliver(boolean urgent, List<Parcel> parcels) {
+            Sent delivery = new Sent(urgent, List.copyOf(parcels), new CompletableFuture<>());
+            DeliveryQueuesTest.this.sent.add(delivery);
+            return delivery.confirmation;
+        }
+
+        @Override
+        public void sendOneWay(Parcel parcel) {
+            DeliveryQueuesTest.this.oneWay.add(parcel);
+        }
+
+        @Override
+        public Receipts receipts() {
+            return DeliveryQueuesTest.this.receipts;
+        }
+
     });
 
     private record Sent(boolean urgent, List<Parcel> parcels, CompletableFuture<Boolean> confirmation) {
@@ -110,6 +134,52 @@ class DeliveryQueuesTest {
         Message next = rows(1);
         send(next);
         assertThat(this.sent).singleElement().matches((delivery) -> delivery.carries(next));
+    }
+
+    @Test
+    void confirmedCallsNeedNoAcknowledgment() {
+        connect(Long.MAX_VALUE, true);
+        List.of(call(1), call(2), rows(3)).forEach(this::send);
+        assertThat(this.oneWay).extracting(Parcel::message).containsExactly(call(1), call(2));
+        assertThat(this.sent.getFirst().parcels).extracting(Parcel::message).containsExactly(rows(3));
+    }
+
+    @Test
+    void unconfirmedCallIsRepeatedBeforeTheNextMessage() {
+        connect(1, true);
+        List.of(call(1), call(2)).forEach(this::send);
+        await().until(() -> !this.sent.isEmpty());
+        assertThat(this.oneWay).containsExactly(this.sent.getFirst().parcels.getFirst());
+    }
+
+    @Test
+    void queueIsNotIdleUntilAnUnconfirmedCallIsAcknowledged() {
+        connect(1, true);
+        send(call(1));
+        assertThat(this.queues.others().isIdle()).isFalse();
+        await().until(() -> !this.sent.isEmpty());
+        assertThat(this.sent.getFirst().parcels).isEqualTo(this.oneWay);
+        this.sent.getFirst().confirmation.complete(true);
+        await().until(this.queues.others()::isIdle);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "0, true", "1, false" })
+    void olderNodeOrAbsentHubReceivesNothingOneWay(long receipt, boolean runsHub) {
+        connect(receipt, runsHub);
+        send(call(1));
+        assertThat(this.oneWay).isEmpty();
+        assertThat(this.sent.getFirst().parcels).extracting(Parcel::number).containsExactly(0L);
+    }
+
+    private void connect(long receipt, boolean runsHub) {
+        this.receipts.confirm(receipt);
+        send(rows(0));
+        this.sent.removeFirst().confirmation.complete(runsHub);
+    }
+
+    private static Message call(int number) {
+        return new CallMessage.Taken(new ChildKey("child"), number);
     }
 
     private void send(Message message) {

@@ -4,8 +4,11 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
@@ -13,9 +16,12 @@ import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.instance.BuildInfoProvider;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.version.MemberVersion;
+import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.internal.hazelcast.bridge.Delivery;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.support.HazelcastMembers;
@@ -24,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -230,6 +238,69 @@ class HazelcastClusterTest {
     }
 
     @Test
+    void callsAndRepliesArriveOnceAndInOrder() throws InterruptedException {
+        Semaphore window = new Semaphore(3);
+        RecordingClusterListener caller = new RecordingClusterListener() {
+
+            @Override
+            public void received(Message message) {
+                super.received(message);
+                window.release();
+            }
+
+        };
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
+        sender.open(caller);
+        HazelcastCluster receiver = new HazelcastCluster(this.members.get(1), "hub");
+        receiver.open(new RecordingClusterListener() {
+
+            @Override
+            public void received(Message message) {
+                receiver.send(caller.self(), message);
+            }
+
+        });
+        List<Message> calls = IntStream.range(0, 5000).mapToObj(HazelcastClusterTest::call).toList();
+        for (Message call : calls) {
+            window.acquire();
+            sender.send(id(this.members.get(1)), call);
+        }
+        await().until(() -> sender.isIdle() && receiver.isIdle() && caller.messages.size() >= calls.size());
+        assertThat(caller.messages).isEqualTo(calls);
+        assertThat(MemberNode.of(this.members.get(1)).receipts("hub", UUID.fromString(caller.self())).receipt())
+            .isGreaterThan(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void oneWayCallIsUndeliveredOnlyIfTheHubStoppedBeforeIt(boolean stopsBefore) {
+        RecordingClusterListener caller = open(this.members.get(0), "hub");
+        HazelcastCluster sender = new HazelcastCluster(this.members.get(0), "hub");
+        HazelcastCluster receiver = new HazelcastCluster(this.members.get(1), "hub");
+        RecordingClusterListener callee = new RecordingClusterListener() {
+
+            @Override
+            public void received(Message message) {
+                super.received(message);
+                if (stopsBefore || message instanceof CallMessage) {
+                    receiver.close();
+                }
+            }
+
+        };
+        receiver.open(callee);
+        receiver.send(caller.self(), numberedMessage(0));
+        sender.send(callee.self(), numberedMessage(0));
+        await().until(() -> sender.isIdle() && receiver.isIdle());
+        sender.send(callee.self(), call(1));
+        await().until(sender::isIdle);
+        sender.send(callee.self(), call(2));
+        await().untilAsserted(() -> assertThat(caller.undelivered)
+            .containsExactlyInAnyOrderElementsOf(stopsBefore ? List.of(call(1), call(2)) : List.of(call(2))));
+        assertThat(callee.messages).hasSize(stopsBefore ? 1 : 2);
+    }
+
+    @Test
     void hubIdCanBeOpenedOnlyOncePerInstance() {
         open(this.members.get(0), "hub");
         assertThatIllegalStateException().isThrownBy(() -> open(this.members.get(0), "hub"))
@@ -281,6 +352,10 @@ class HazelcastClusterTest {
         RecordingClusterListener listener = new RecordingClusterListener();
         new HazelcastCluster(member, hubId).open(listener);
         return listener;
+    }
+
+    private static Message call(int number) {
+        return new CallMessage.Taken(new ChildKey("child"), number);
     }
 
     private static Message numberedMessage(int number) {

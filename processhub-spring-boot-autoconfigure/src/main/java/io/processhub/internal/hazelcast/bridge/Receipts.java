@@ -1,0 +1,56 @@
+package io.processhub.internal.hazelcast.bridge;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Tracks the numbered messages that one hub exchanges with one other node. A numbered
+ * message may arrive twice, and is passed on at most once. An instance outlives the hub,
+ * so that a copy that arrives after the hub has stopped is not reported as undelivered.
+ * This class is thread-safe.
+ */
+public final class Receipts {
+
+    /**
+     * Starts from the time, because a node with persistence keeps its ID across restarts.
+     */
+    private static final AtomicLong NUMBERS = new AtomicLong(System.currentTimeMillis() << 16);
+
+    /** The highest receipt from the other node. Older versions send none. */
+    private final AtomicLong confirmed = new AtomicLong();
+
+    /** The highest number that this node has passed on or rejected. It is never 0. */
+    private volatile long settled = 1;
+
+    public static long nextNumber() {
+        return NUMBERS.incrementAndGet();
+    }
+
+    /** Return whether the other node is known to recognize numbered messages. */
+    public boolean areSupported() {
+        return this.confirmed.get() > 0;
+    }
+
+    public boolean isConfirmed(long number) {
+        return this.confirmed.get() >= number;
+    }
+
+    /** Record a receipt from the other node. */
+    public void confirm(long receipt) {
+        this.confirmed.accumulateAndGet(receipt, Math::max);
+    }
+
+    /** Return the receipt to send to the other node. */
+    public long receipt() {
+        return this.settled;
+    }
+
+    /** Record an incoming number, and return whether it is new. */
+    synchronized boolean settle(long number) {
+        if (number <= this.settled) {
+            return false;
+        }
+        this.settled = number;
+        return true;
+    }
+
+}
