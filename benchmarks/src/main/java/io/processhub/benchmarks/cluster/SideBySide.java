@@ -130,11 +130,13 @@ public final class SideBySide {
             cluster("entities", "--benchmark.database=" + database.url());
             cluster("pekko-jdbc", database.url());
             long end = System.nanoTime() + 2_000_000L * this.options.number("warm-up-millis");
+            // The warm-up also creates the entities that the slices call.
+            int entities = Math.clamp(this.options.number("warm-up-millis") / 15, 2 * SLICES * FIRST_CALLS, 3000);
             do {
                 for (BenchCluster cluster : this.clusters) {
                     Summary.awaitRunning(cluster, 0);
                     cluster.first().ask("deposit-once 0 100 1");
-                    cluster.first().ask("deposit-once 100 2000 16");
+                    cluster.first().ask("deposit-once 100 " + (entities - 100) + " 16");
                 }
             }
             while (System.nanoTime() - end < 0);

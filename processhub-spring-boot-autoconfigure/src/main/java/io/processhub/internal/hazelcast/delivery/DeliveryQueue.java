@@ -59,8 +59,11 @@ final class DeliveryQueue {
      */
     private @Nullable Parcel unconfirmed;
 
-    /** Whether the previous delivery reached the hub. */
-    private volatile boolean reachable;
+    /**
+     * Whether the previous delivery reached the hub and held at most a copy and one new
+     * message. Under heavier traffic, most one-way messages would have to be repeated.
+     */
+    private volatile boolean oneWayAllowed;
 
     /**
      * Create an empty queue.
@@ -81,7 +84,7 @@ final class DeliveryQueue {
     }
 
     private boolean sendOneWay(Parcel parcel) {
-        if (!this.reachable || !this.carrier.receipts().areSupported() || !parcel.suitsOneWay()) {
+        if (!this.oneWayAllowed || !this.carrier.receipts().areSupported() || !parcel.suitsOneWay()) {
             return false;
         }
         Parcel numbered;
@@ -136,7 +139,7 @@ final class DeliveryQueue {
             CompletableFuture<?> begun = begin(parcels);
             this.timer.watch(begun);
             begun.whenComplete((delivered, failure) -> {
-                this.reachable = Boolean.TRUE.equals(delivered);
+                this.oneWayAllowed = Boolean.TRUE.equals(delivered) && parcels.size() <= 2;
                 if (failure != null) {
                     log.debug("{} messages to node {} were not acknowledged.", parcels.size(), this.node, failure);
                 }
