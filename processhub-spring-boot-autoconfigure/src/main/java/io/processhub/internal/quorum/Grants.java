@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Outbox;
@@ -232,6 +234,15 @@ public final class Grants {
             }
         }
         this.used.clear();
+    }
+
+    /**
+     * Forget the rejections of passivated entities, which remain if the quorum was
+     * missing when they were last checked.
+     */
+    public void purgeEntities(Predicate<ChildKey> known) {
+        this.floors.keySet()
+            .removeIf((key) -> ChildTraits.of(key).hasTransientRecord() && mayRequest(key) && !known.test(key));
     }
 
     /**

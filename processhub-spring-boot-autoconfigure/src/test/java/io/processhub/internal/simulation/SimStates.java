@@ -146,7 +146,9 @@ final class SimStates {
 
     private void check(ChildKey key, StateCopy entry) {
         StateCopy before = this.beforePartition.get(key);
-        if (before != null && before.startId() != entry.startId()) {
+        // A partition that follows a reported conflict before its losing instance has
+        // stopped can reverse that decision.
+        if (before != null && (before.startId() != entry.startId() || before.discarded() && entry.discarded())) {
             this.beforePartition.remove(key);
         }
         else if (before != null && !this.partitioned && !continues(entry, before)) {
