@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when this member cannot reach enough other members to form a quorum. The member
- * can then neither start nor stop children, and its view of them may be out of date.
+ * can then neither call, start nor stop children, and its view of them may be out of
+ * date.
  * <p>
  * An operation that is already in progress reports a lost quorum with its own exception.
  * Use {@link #isCauseOf} to recognize all of these cases.
@@ -28,7 +29,8 @@ public final class NoQuorumException extends ProcessHubException {
      * @param quorum the member's quorum status
      */
     public NoQuorumException(String hubId, Quorum quorum) {
-        super("hub '" + hubId + "' has no quorum on this member: " + quorum.lack() + "; children cannot be started or"
+        super("hub '" + hubId + "' has no quorum on this member: " + quorum.lack()
+                + "; children cannot be called, started or"
                 + " stopped until the quorum is restored. If members are permanently lost, call resetClusterSize().");
         this.quorum = quorum;
     }

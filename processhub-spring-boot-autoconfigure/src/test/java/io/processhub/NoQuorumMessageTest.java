@@ -10,7 +10,7 @@ class NoQuorumMessageTest {
     void messageReportsTooFewMembers() {
         assertThat(new NoQuorumException("feeds", new Quorum(false, 1, 2)))
             .hasMessageStartingWith("hub 'feeds' has no quorum on this member: 1 of the 2 voting members required"
-                    + " for a quorum are visible; children cannot be started or stopped");
+                    + " for a quorum are visible; children cannot be called, started or stopped");
     }
 
     @Test

@@ -29,7 +29,7 @@ class NoQuorumTest extends OneMemberTest {
     private static final String PORT = "processhub.cluster.port";
 
     private static final String WHY = "hub 'uptime-monitor' has no quorum on this member: 1 of the 2 voting"
-            + " members required for a quorum are visible; children cannot be started or stopped";
+            + " members required for a quorum are visible; children cannot be called, started or stopped";
 
     NoQuorumTest() throws IOException {
     }

@@ -24,6 +24,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -209,7 +210,9 @@ final class StartRequestHandler {
                 || !this.member.membership().self().knows(first.spec.type())) {
             return false;
         }
-        long epoch = this.quorum.grants().grantWithinRange(key, (row == null) ? 0 : row.epoch());
+        long epoch = this.quorum.grants()
+            .grantWithinRange(key, (row == null) ? 0 : row.epoch(),
+                    () -> this.strategies.ownedHere(EntityRanges.groupOf(key)));
         if (epoch == 0) {
             return false;
         }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.processhub.ChildError;
@@ -93,6 +94,15 @@ final class StrategyCalls {
         MemberId self = this.member.self();
         return owners(specs, placements(
                 this.member.membership().up().stream().filter((other) -> !other.id().equals(self)).toList()));
+    }
+
+    /** Return the keys that this member owns; none if the strategy fails. */
+    List<ChildKey> ownedHere(List<ChildSpec> specs) {
+        Map<ChildKey, List<Member>> selected = Objects.requireNonNullElse(owners(specs), Map.of());
+        return specs.stream()
+            .map(ChildSpec::key)
+            .filter((key) -> ClaimDecisions.ownerIndex(selected.getOrDefault(key, List.of()), this.member.self()) == 0)
+            .toList();
     }
 
     /** Return the error for a child that has no owner. */

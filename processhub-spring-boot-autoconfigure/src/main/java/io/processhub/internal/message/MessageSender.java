@@ -19,6 +19,7 @@ import io.processhub.internal.runtime.MessageStore;
 import io.processhub.internal.runtime.StateRow;
 import io.processhub.internal.runtime.StoredMessage;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.runtime.NotStoredException;
 
 /**
  * Adds messages to the current call or transaction, within the backlog limit.
@@ -101,7 +102,7 @@ public final class MessageSender {
                 && count.due().incrementAndGet() <= limit) {
             return;
         }
-        int due = this.delivery.withConnection(() -> store.countDue(message.receiver(), message.sentAt(), limit));
+        int due = countDue(store, message, limit);
         if (due >= limit) {
             throw new ChildCallException(message.receiver(), ChildCallException.Reason.OVERLOADED,
                     "child '" + message.receiver() + "': the message was not sent, because " + limit
@@ -112,6 +113,19 @@ public final class MessageSender {
             this.backlogs.clear();
         }
         this.backlogs.put(message.receiver(), new Count(System.nanoTime(), new AtomicInteger(due + 1)));
+    }
+
+    private int countDue(MessageStore store, StoredMessage message, int limit) {
+        try {
+            return this.delivery.withConnection(() -> store.countDue(message.receiver(), message.sentAt(), limit));
+        }
+        catch (NotStoredException ex) {
+            UnitOfWork call = UnitOfWork.current();
+            if (call != null && call.hasState()) {
+                call.writeFailed(ex);
+            }
+            throw ex;
+        }
     }
 
 }

@@ -233,7 +233,7 @@ public final class UnitOfWork {
         return outermost;
     }
 
-    void writeFailed(Throwable failure) {
+    public void writeFailed(Throwable failure) {
         this.writeFailure = failure;
     }
 

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -31,10 +32,30 @@ public record EntityRanges(ConsistentHashing ring) implements DistributionStrate
 
     private static final int BITS = 10;
 
+    private static final int GROUP_SIZE = 128;
+
     /** Return the key of an entity's range. */
     public static ChildKey of(ChildKey entity) {
-        return ChildKey.of(PREFIX + EntityKeys.type(entity).hashCode() + "/"
-                + (TextHash.spread(entity.value().hashCode()) >>> (Long.SIZE - BITS)));
+        return key(entity, number(entity));
+    }
+
+    /**
+     * Return the ranges that are requested together with an entity's range, in the form
+     * that {@link #owners} accepts.
+     */
+    public static List<ChildSpec> groupOf(ChildKey entity) {
+        int first = number(entity) / GROUP_SIZE * GROUP_SIZE;
+        return IntStream.range(first, first + GROUP_SIZE)
+            .mapToObj((number) -> ChildSpec.of(key(entity, number).value(), EntityKeys.type(entity), Json.NULL))
+            .toList();
+    }
+
+    private static int number(ChildKey entity) {
+        return (int) (TextHash.spread(entity.value().hashCode()) >>> (Long.SIZE - BITS));
+    }
+
+    private static ChildKey key(ChildKey entity, int number) {
+        return ChildKey.of(PREFIX + EntityKeys.type(entity).hashCode() + "/" + number);
     }
 
     public static boolean isRange(ChildKey key) {

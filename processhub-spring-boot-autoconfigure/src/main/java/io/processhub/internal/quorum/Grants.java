@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.Member;
@@ -140,18 +141,30 @@ public final class Grants {
      * Grant an entity to this member without a vote, and return its epoch, which is
      * greater than {@code above}. If this member does not hold the entity's range,
      * request that for later entities and return 0.
+     * @param others supplies further ranges to request with it
      */
-    public long grantWithinRange(ChildKey entity, long above) {
+    public long grantWithinRange(ChildKey entity, long above, Supplier<List<ChildKey>> others) {
         if (!mayRequest(entity) || this.lease.epochOf(entity) > 0) {
             return 0;
         }
-        ChildKey range = EntityRanges.of(entity);
-        if (this.lease.epochOf(range) == 0 && mayRequest(range)
-                && this.table.overlapMillisLeft(range, this.member.self(), this.member.now()) == 0) {
+        if (requestRange(EntityRanges.of(entity), above)) {
+            others.get().forEach((range) -> requestRange(range, 0));
+        }
+        return this.ranges.grant(entity, above);
+    }
+
+    /**
+     * Request a range if this member lacks it and can expect to get it, and return
+     * whether it did.
+     */
+    private boolean requestRange(ChildKey range, long above) {
+        boolean available = this.lease.epochOf(range) == 0 && mayRequest(range) && !this.toRequest.containsKey(range)
+                && this.table.overlapMillisLeft(range, this.member.self(), this.member.now()) == 0;
+        if (available) {
             request(range, Math.max(this.member.freshEpoch(),
                     Math.max(above, this.table.overlaps().highestEpoch(range, null)) + 1));
         }
-        return this.ranges.grant(entity, above);
+        return available;
     }
 
     HeldRanges ranges() {

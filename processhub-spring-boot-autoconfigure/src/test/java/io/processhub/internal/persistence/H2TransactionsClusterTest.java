@@ -168,4 +168,26 @@ class H2TransactionsClusterTest extends DatabaseContracts {
             .sum();
     }
 
+    @Test
+    void keyedCallIsRetriedIfTheDatabaseFailsWhileItSends() throws Exception {
+        Handle account = this.cluster.create("durable");
+        Handle receiver = this.cluster.create("durable");
+        AtomicInteger attempts = new AtomicInteger();
+        account.keyed("send").plain(script((a) -> {
+            if (attempts.incrementAndGet() == 1) {
+                this.cluster.jdbc().execute("alter table PROCESSHUB_MESSAGE rename to UNAVAILABLE");
+            }
+            try {
+                a.add(1);
+                a.hub().send(receiver.message((r) -> r.add(2)));
+            }
+            finally {
+                this.cluster.jdbc().execute("alter table if exists UNAVAILABLE rename to PROCESSHUB_MESSAGE");
+            }
+        }));
+        assertThat(attempts).hasValueGreaterThan(1);
+        account.assertState(1L);
+        receiver.awaitState(2L);
+    }
+
 }

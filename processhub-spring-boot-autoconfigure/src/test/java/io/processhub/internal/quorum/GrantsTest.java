@@ -170,7 +170,7 @@ class GrantsTest {
     }
 
     private void holdRange() {
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0)).isZero();
+        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isZero();
         this.quorum.flush();
         long sequence = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
         List.of(A, B).forEach((voter) -> answer(voter, sequence, Map.of()));
@@ -182,18 +182,18 @@ class GrantsTest {
         holdRange();
         long last = 0;
         for (int i = 0; i < EntityRanges.EPOCHS; i++) {
-            long epoch = this.quorum.grants().grantWithinRange(ENTITY, 0);
+            long epoch = this.quorum.grants().grantWithinRange(ENTITY, 0, List::of);
             assertThat(epoch).isGreaterThan(last);
             last = epoch;
             this.quorum.lease().release(ENTITY);
             this.quorum.flush();
         }
         assertThat(sent(VotingMessage.class)).isEmpty();
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0)).isZero();
+        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isZero();
         confirm(requestRenewal(), Map.of());
         this.quorum.flush();
         holdRange();
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0)).isGreaterThan(last);
+        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isGreaterThan(last);
     }
 
     @Test
@@ -201,19 +201,19 @@ class GrantsTest {
         holdRange();
         Instant until = this.quorum.lease().until();
         long inFlight = requestRenewal();
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0)).isPositive();
+        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isPositive();
         confirm(inFlight, Map.of(RANGE, 0L));
         assertThat(this.quorum.lease().until()).isEqualTo(until);
         long next = requestRenewal();
         this.quorum.lease().release(ENTITY);
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0)).isZero();
+        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isZero();
         confirm(next, Map.of(RANGE, 0L));
         assertThat(this.quorum.lease().until()).isAfter(until);
     }
 
     @Test
     void rangeThatIsGrantedAfterTheMembersChangedIsReleased() {
-        this.quorum.grants().grantWithinRange(ENTITY, 0);
+        this.quorum.grants().grantWithinRange(ENTITY, 0, List::of);
         this.quorum.flush();
         long sequence = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
         this.quorum.membersChanged(false);
@@ -226,7 +226,7 @@ class GrantsTest {
     @Test
     void rangeIsReleasedOnlyAfterItsEntitiesAreConfirmed() {
         holdRange();
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0)).isPositive();
+        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isPositive();
         this.quorum.membersChanged(false);
         this.quorum.flush();
         confirm(requestRenewal(), Map.of(ENTITY, 0L));

@@ -37,7 +37,7 @@ final class RangeScenarios {
     }
 
     /** Request an activation that the member accepts even if it is not the owner. */
-    private static void activate(ScenarioCluster stage, SimNode node, ChildKey key) {
+    static void activate(ScenarioCluster stage, SimNode node, ChildKey key) {
         long request = stage.simulation().scheduler().random().nextLong();
         node.signal(new CoordinatorInput.Received(
                 new Message.StartChildren(node.address(), request, List.of(EntityKeys.spec(key)), 3, false, false)));
