@@ -1,6 +1,7 @@
 package io.processhub.internal.mailbox;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.LogRateLimiter;
@@ -26,12 +27,13 @@ final class CallFailures {
             return;
         }
         String what = method.equals(ChildMethods.RECEIVE) ? "a message" : method;
+        String problem = (thrown instanceof ChildStateException) ? "could not read or write its state"
+                : "threw an exception";
         try {
-            log.warn("Child {} threw an exception while handling {}{}", key, what, more, thrown);
+            log.warn("Child {} {} while handling {}{}", key, problem, what, more, thrown);
         }
         catch (RuntimeException | Error unprintable) {
-            log.warn("Child {} threw an exception while handling {}{}: {}", key, what, more,
-                    FailureText.withCauses(thrown));
+            log.warn("Child {} {} while handling {}{}: {}", key, problem, what, more, FailureText.withCauses(thrown));
         }
     }
 

@@ -333,6 +333,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
 
     @Override
     public void afterCompletion(int status) {
+        if (status == STATUS_UNKNOWN && this.shared != null && this.changes == null) {
+            this.unit.lostConnection();
+        }
         try {
             end(status == STATUS_COMMITTED);
         }

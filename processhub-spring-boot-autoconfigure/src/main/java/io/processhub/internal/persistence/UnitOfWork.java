@@ -18,6 +18,7 @@ import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.core.NestedRuntimeException;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -60,6 +61,8 @@ public final class UnitOfWork {
     private boolean undone;
 
     private @Nullable Throwable writeFailure;
+
+    private boolean connectionLost;
 
     private final List<Consumer<@Nullable Throwable>> endActions = new ArrayList<>(0);
 
@@ -238,11 +241,20 @@ public final class UnitOfWork {
     }
 
     /**
-     * Return whether an exception is a temporary failure of the hub's own write, after
-     * which the call can be repeated.
+     * Record that a transaction could not even be rolled back. Spring then reports that
+     * failure instead of the original one.
+     */
+    void lostConnection() {
+        this.connectionLost = hasState();
+    }
+
+    /**
+     * Return whether an exception is a temporary failure of the hub's own write or of its
+     * connection, after which the call can be repeated.
      */
     public boolean isWriteFailure(Throwable thrown) {
-        return thrown == this.writeFailure && !this.transaction.hasCommitted();
+        return (thrown == this.writeFailure || this.connectionLost && thrown instanceof NestedRuntimeException)
+                && !this.transaction.hasCommitted();
     }
 
     void leave() {

@@ -3,6 +3,7 @@ package io.processhub.internal.persistence;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
@@ -12,6 +13,8 @@ import io.processhub.internal.persistence.Accounts.Refused;
 import io.processhub.support.PostgresServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.support.JdbcUtils;
 
@@ -99,6 +102,28 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
             }));
         }
         account.assertBooked(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void keyedTransactionIsRetriedIfItsConnectionBreaks(boolean noticedByMethod) throws Exception {
+        AccountCluster.Handle account = this.cluster.create("durable");
+        AtomicInteger attempts = new AtomicInteger();
+        account.keyed("broken").transactional(Accounts.script((a) -> {
+            a.add(1);
+            if (attempts.incrementAndGet() == 1) {
+                CompletableFuture.runAsync(() -> this.cluster.jdbc()
+                    .execute(
+                            "select pg_terminate_backend(pid, 60000) from pg_stat_activity where state = 'idle in transaction'"))
+                    .join();
+                if (noticedByMethod) {
+                    a.book(2);
+                }
+            }
+        }));
+        assertThat(attempts).hasValueGreaterThan(1);
+        account.assertState(1L);
+        assertThat(account.rows()).isEmpty();
     }
 
 }
