@@ -53,9 +53,9 @@ class EffectiveSettingsTest {
         assertThat(meet(B, Map.of("strategy", "ring", "nodes", "32"))).singleElement()
             .asString()
             .contains("nodes is 64 here and 32 on " + B.name());
-        assertThat(this.effectiveSettings.strategies()).isSameAs(this.others);
+        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.others.withRanges());
         assertThat(meet(B.withStatus(Member.Status.DRAINING), Map.of("strategy", "ring", "nodes", "32"))).isEmpty();
-        assertThat(this.effectiveSettings.strategies()).isSameAs(this.own);
+        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own.withRanges());
     }
 
     @Test
@@ -63,13 +63,13 @@ class EffectiveSettingsTest {
         assertThat(meet(B, Map.of("strategy", "bean of b", "nodes", "64"))).hasSize(2)
             .anySatisfy((warning) -> assertThat(warning).contains("uses its own settings",
                     "there is no strategy bean of b"));
-        assertThat(this.effectiveSettings.strategies()).isSameAs(this.own);
+        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own.withRanges());
     }
 
     @Test
     void memberThatPublishesNoSettingsIsAssumedToAgree() {
         assertThat(meet(B, Map.of())).isEmpty();
-        assertThat(this.effectiveSettings.strategies()).isSameAs(this.own);
+        assertThat(this.effectiveSettings.strategies()).isEqualTo(this.own.withRanges());
         assertThat(this.effectiveSettings.differences()).isEmpty();
     }
 
