@@ -127,15 +127,33 @@ public final class JdbcArbiter implements Arbiter {
     }
 
     /**
-     * Execute a request on the cached connection, or on a new one. The connection is
-     * cached again if the request succeeds in time. Otherwise it is closed, even if the
-     * request ends long after its timeout. Abandoned connections could exhaust a database
-     * that has just recovered.
+     * Execute a request on the cached connection. Use a new one if there is none, or if a
+     * restart of the database has closed it. Every request is idempotent.
      */
     private @Nullable ArbiterRecord decide(Effect.CallArbiter question, AtomicReference<@Nullable Connection> used)
             throws SQLException {
-        Connection known = this.cachedConnection.getAndSet(null);
-        Connection connection = (known != null) ? known : this.database.getConnection();
+        Connection cached = this.cachedConnection.getAndSet(null);
+        if (cached != null) {
+            try {
+                return decideAndCache(question, cached, used);
+            }
+            catch (SQLException ex) {
+                boolean timedOut = used.getAndSet(null) == null;
+                if (timedOut || SqlFailure.of(ex) != SqlFailure.UNAVAILABLE) {
+                    throw ex;
+                }
+            }
+        }
+        return decideAndCache(question, this.database.getConnection(), used);
+    }
+
+    /**
+     * Execute a request. The connection is cached if the request succeeds in time.
+     * Otherwise it is closed, even if the request ends long after its timeout. Abandoned
+     * connections could exhaust a database that has just recovered.
+     */
+    private @Nullable ArbiterRecord decideAndCache(Effect.CallArbiter question, Connection connection,
+            AtomicReference<@Nullable Connection> used) throws SQLException {
         used.set(connection);
         boolean good = false;
         try {

@@ -12,8 +12,10 @@ import javax.sql.DataSource;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -71,6 +73,22 @@ class H2ArbiterTest extends ArbiterContract {
         }
         away.back.complete(null);
         await().until(() -> away.connections.size() >= 5 && away.open() <= 1);
+        arbiter.release();
+    }
+
+    @Test
+    void firstRequestAfterADatabaseRestartSucceeds() {
+        DataSource database = database();
+        DurableTables tables = new DurableTables(DurableTables.PREFIX);
+        tables.createForArbiter(database);
+        JdbcArbiter arbiter = new JdbcArbiter(database, tables, "hub", TestApplications.LONG);
+        Effect.CallArbiter read = new Effect.CallArbiter(-1, null, Duration.ZERO);
+        assertThat(arbiter.ask(read)).succeedsWithin(TestApplications.LONG);
+        assertThat(new JdbcTemplate(database).queryForList(
+                "select abort_session(session_id) from information_schema.sessions where session_id <> session_id()",
+                Boolean.class))
+            .contains(true);
+        assertThat(arbiter.ask(read)).succeedsWithin(TestApplications.LONG);
         arbiter.release();
     }
 
