@@ -160,11 +160,9 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
         if (!this.lineage.sharesHistoryWith(other.lineage)) {
             return compareHistories(other);
         }
-        // Under a quorum strategy, an earlier epoch can have only unconfirmed writes that
-        // a
-        // later one lacks. Otherwise both sides were active, and the one with more writes
-        // has
-        // more to lose.
+        // Under a quorum strategy, a later epoch lacks only unconfirmed writes of an
+        // earlier one. Otherwise both sides were active, and the one with more writes
+        // has more to lose.
         int epochs = Long.compare(this.last.epoch(), other.last.epoch());
         int writes = Long.compare(this.last.version(), other.last.version());
         if (epochs == 0 && writes == 0 && this.epoch == other.epoch) {

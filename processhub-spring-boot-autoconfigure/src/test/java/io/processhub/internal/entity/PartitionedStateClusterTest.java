@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.services.CoreService;
@@ -18,8 +20,10 @@ import com.hazelcast.test.Accessors;
 import com.hazelcast.test.HazelcastTestSupport;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.processhub.CallOptions;
+import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
+import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateLostEvent;
 import io.processhub.coordination.HubSettings;
@@ -42,6 +46,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.PayloadApplicationEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** Checks what children remember after partitions and after the loss of every copy. */
@@ -165,11 +170,17 @@ class PartitionedStateClusterTest {
         Map<?, ?> entries = hazelcast(0).getMap(
                 HazelcastStateStore.name(HazelcastStateStore.nonDurableId(member(0).bean(HubSettings.class).hubId())));
         till(0, "memory-0").add(1);
+        // An entity that moves after the merge writes the record of its deletion again.
+        await().until(() -> {
+            Tills.probe.advance(Duration.ofMinutes(11));
+            return this.cluster.members().stream().allMatch((member) -> member.hub().children().isEmpty());
+        });
         assertThat(entries.size()).isEqualTo(80);
         this.cluster.members()
             .forEach(
                     (member) -> member.bean(StateSettings.class).store().purgeDeletions(Instant.now().plusSeconds(60)));
         assertThat(entries.size()).as("only the entity that was created again").isOne();
+        assertThat(till(1, "memory-0").cents()).isOne();
     }
 
     @Test
@@ -229,6 +240,36 @@ class PartitionedStateClusterTest {
         }
         heal();
         awaitBalances(100);
+    }
+
+    @Test
+    @Tag("extended")
+    void callerThatLosesItsQuorumNeverReportsAStoredCallAsNotExecuted() {
+        this.cluster.properties("processhub.partition-tolerance.strategy=majority-quorum");
+        start("ordinary");
+        List<String> remote = this.ids.stream().filter(member(0)::runs).toList();
+        Function<String, CompletableFuture<Long>> deposit = (id) -> member(2).hub()
+            .client(Tills.Till.class, id, CallOptions.defaults().withTimeout(Duration.ofSeconds(4)))
+            .addLater(1);
+        CompletableFuture<Void> execution = Tills.probe.block("receive");
+        CompletableFuture<Long> sent = deposit.apply(remote.getFirst());
+        try {
+            await().until(() -> !Tills.probe.blockers.containsKey("receive"));
+            this.cluster.split(member(2));
+            await().until(() -> !member(2).hub().quorum().held());
+        }
+        finally {
+            execution.complete(null);
+        }
+        Throwable unknown = catchThrowable(sent::join);
+        Throwable rejected = catchThrowable(() -> deposit.apply(remote.getLast()).join());
+        assertThat(unknown).cause()
+            .isInstanceOfSatisfying(ChildCallException.class, (ex) -> assertThat(ex.reason())
+                .isIn(ChildCallException.Reason.MEMBER_GONE, ChildCallException.Reason.TIMED_OUT));
+        assertThat(rejected).matches(NoQuorumException::isCauseOf);
+        await().untilAsserted(() -> assertThat(till(0, remote.getFirst()).cents()).isEqualTo(101));
+        heal();
+        assertThat(till(2, remote.getLast()).cents()).isEqualTo(100);
     }
 
     /** Delays the maps of a member that has rejoined, as a large amount of data would. */
