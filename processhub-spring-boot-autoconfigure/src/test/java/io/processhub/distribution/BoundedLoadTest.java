@@ -11,6 +11,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class BoundedLoadTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 1, 2, 3, 9, 30 })
+    @Tag("extended")
     void joinMovesAtMostFairShareAndOnlyToJoiningMember(int before) {
         BoundedLoad strategy = new BoundedLoad();
         StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(before), 1)
@@ -61,6 +63,7 @@ class BoundedLoadTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 2, 3, 10, 31 })
+    @Tag("extended")
     void aLeaveMovesOnlyTheChildrenOfTheLeaver(int before) {
         BoundedLoad strategy = new BoundedLoad();
         StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(before), 1)
@@ -72,6 +75,7 @@ class BoundedLoadTest {
     }
 
     @Test
+    @Tag("extended")
     void laterChildrenFillSpareCapacityAndMoveNoOthers() {
         BoundedLoad strategy = new BoundedLoad();
         StubDistributionContext context = new StubDistributionContext(StubDistributionContext.members(5), 1)

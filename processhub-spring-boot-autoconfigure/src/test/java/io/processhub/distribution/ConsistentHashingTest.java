@@ -17,6 +17,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -86,6 +87,7 @@ class ConsistentHashingTest {
 
     @ParameterizedTest
     @ValueSource(ints = { 2, 3, 4, 10, 50 })
+    @Tag("extended")
     void aLeaveMovesOnlyTheChildrenOfTheLeaver(int before) {
         Member leaver = member(before / 2 + 1);
         List<Member> rest = members(before).stream().filter((member) -> !member.equals(leaver)).toList();

@@ -78,6 +78,7 @@ class TestKitClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void withoutQuorumStrategyBothSidesRunChildUntilHealed() {
         try (ClusterTestKit cluster = cluster(2)) {
             start(cluster, 1);
@@ -145,6 +146,7 @@ class TestKitClusterTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
+    @Tag("extended")
     void leavingMemberLogsWhereChildrenMovedWithoutWarnings(CapturedOutput output) {
         try (ClusterTestKit cluster = cluster(3)) {
             Map<String, TestMember> before = start(cluster, 30);

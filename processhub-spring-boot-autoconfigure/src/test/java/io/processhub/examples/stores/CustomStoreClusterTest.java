@@ -76,6 +76,7 @@ class CustomStoreClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void pendingCheckpointsAreWrittenBeforeTheStoreIsClosed() {
         ClosingStates states = new ClosingStates();
         this.runner.withPropertyValues(CUSTOM, "processhub.durability.checkpoint-delay=1h")
@@ -113,6 +114,7 @@ class CustomStoreClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void missingOrAmbiguousStoreFailsTheStartup() {
         ApplicationContextRunner custom = this.runner.withPropertyValues(CUSTOM);
         assertFails(custom, "processhub.durability.store is custom, but there is no bean of type "

@@ -20,6 +20,7 @@ import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.metrics.MeteredHubs;
 import io.processhub.support.TestCluster;
 import io.processhub.support.WebMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +70,7 @@ class ActuatorConditionsClusterTest {
     @ParameterizedTest
     @ValueSource(strings = { "org.springframework.boot.actuate", "org.springframework.boot.health", "io.micrometer",
             "org.springframework.cloud", "org.springframework.jdbc", "org.springframework.boot.hazelcast" })
+    @Tag("extended")
     void hubStartsWithoutOptionalDependency(String missing) {
         new WebApplicationContextRunner()
             .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class,

@@ -13,6 +13,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Import;
@@ -51,6 +52,7 @@ class ColdHandoverClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void childMovesWithoutItsStateIfConfigured() {
         try (ClusterTestKit cluster = start("processhub.migration.cold-swap.handover=true",
                 "processhub.migration.hot-swap.on-handover-failure=move-without-state")) {

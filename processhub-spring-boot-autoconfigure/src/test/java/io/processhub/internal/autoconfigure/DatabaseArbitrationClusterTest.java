@@ -9,6 +9,7 @@ import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.coordination.HubSettings;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -65,6 +66,7 @@ class DatabaseArbitrationClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void startupFailureNamesMissingPrerequisite() {
         this.runner.run((context) -> assertThat(context).getFailure()
             .rootCause()

@@ -17,6 +17,7 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TwoHubsApplication;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ class DocumentedApplicationsClusterTest {
     private final TestApplications applications = new TestApplications();
 
     @Test
+    @Tag("extended")
     void severalHubsExampleRuns(@TempDir Path directory) throws IOException {
         ConfigurableApplicationContext application = this.applications.start(TwoHubsApplication.class,
                 settings(directory, "configuration.md", "## Several hubs"));

@@ -96,6 +96,7 @@ class DurableChildrenClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void onlyConfiguredChildrenRestartWithoutStore() {
         ProcessHubTemplate hub = startAll();
         hub.startAll(children(CHILDREN)).join().orThrow();
@@ -107,6 +108,7 @@ class DurableChildrenClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void databaseOutageRejectsStartsAndStopsButChildrenKeepRunning(@TempDir Path directory, CapturedOutput output)
             throws SQLException {
         Server server = server(directory, 0);

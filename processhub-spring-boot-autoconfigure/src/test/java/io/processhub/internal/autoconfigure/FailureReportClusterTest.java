@@ -1,6 +1,7 @@
 package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.net.ServerSocket;
 import java.util.List;
 
@@ -15,6 +16,7 @@ import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +133,7 @@ class FailureReportClusterTest {
             ClerkMethod | Parameter 0 of method clerk in
             Assistants  | Parameter 0 of constructor in
             """)
+    @Tag("extended")
     void missingDependencyOfChildTypeFailsStartup(String nestedClass, String place, CapturedOutput output)
             throws ClassNotFoundException {
         fail(Class.forName(getClass().getName() + "$" + nestedClass));

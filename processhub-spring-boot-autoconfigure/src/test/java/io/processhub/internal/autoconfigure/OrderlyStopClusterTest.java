@@ -253,6 +253,7 @@ class OrderlyStopClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void theRestartAfterABlockedCallInterruptsIoAtOnce() throws Exception {
         try (TestApplications members = new TestApplications(); Server server = new Server()) {
             ProcessHubTemplate member = members
@@ -267,6 +268,7 @@ class OrderlyStopClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = { "run", "call", "finally", "during close" })
+    @Tag("extended")
     void aChildMayCloseItsOwnContext(String where) {
         ConfigurableApplicationContext own = new TestApplications().start(Application.class,
                 "processhub.shutdown-timeout=40s");

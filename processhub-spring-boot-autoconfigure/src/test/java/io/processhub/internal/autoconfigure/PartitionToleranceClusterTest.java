@@ -224,6 +224,7 @@ class PartitionToleranceClusterTest {
 
     @ParameterizedTest
     @ValueSource(booleans = { true, false })
+    @Tag("extended")
     void configuredChildrenWaitForQuorum(boolean startupConfirm, CapturedOutput output) {
         String[] cluster = new TestCluster().properties();
         ApplicationContextRunner member = with("strategy=static-quorum", "static-quorum.quorum-size=2",

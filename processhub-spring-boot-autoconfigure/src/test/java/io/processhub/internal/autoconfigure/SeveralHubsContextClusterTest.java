@@ -168,6 +168,7 @@ class SeveralHubsContextClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void aHubIsStoppedAndStartedAgainWhileTheOtherOneRuns() {
         ConfigurableApplicationContext application = start("processhub.hubs.prices.children[0].id=listed",
                 "processhub.hubs.prices.children[0].type=session");

@@ -2,8 +2,11 @@ package io.processhub.internal.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
+import com.hazelcast.core.Hazelcast;
 import io.processhub.HookRegistry;
+import io.processhub.Hub;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
@@ -11,6 +14,7 @@ import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +71,7 @@ class SeveralHubsFailureClusterTest {
                     processhub.hubs.games.partition-tolerance.strategy | static-quorum | not set (expected: 1 or more) | 'processhub.hubs.games.partition-tolerance.static-quorum.quorum-size'
                     processhub.hubs.games.children[0].type | tikker | not set (expected: 1 to 512 characters) | 'processhub.hubs.games.children[0].id'
                     """)
+    @Tag("extended")
     void invalidHubPropertyIsReported(String property, String value, String reason, String more,
             CapturedOutput output) {
         List<String> properties = new ArrayList<>(List.of(TWO_HUBS));

@@ -78,6 +78,7 @@ class ShutdownOrderClusterTest {
     @ParameterizedTest
     @ValueSource(classes = { BootPool.class, ProxiedPool.class, SuspendedPool.class, Tunnelled.class, OwnConfig.class,
             OwnInstance.class })
+    @Tag("extended")
     void lastCheckpointsAreStored(Class<?> application) {
         ConfigurableApplicationContext context = start(application);
         startChildren(context.getBean(ProcessHubTemplate.class));

@@ -62,6 +62,7 @@ class HotSwapClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void thousandChildrenMigrateAndNeverRunTwice() throws Exception {
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             Duration interval = Duration.ofMillis(100);

@@ -14,6 +14,7 @@ import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.support.LongRun;
 import io.processhub.support.ReplicaHubs;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -55,6 +56,7 @@ class ReplicationClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void replicasMoveToTheirOwnersWhenFiveMembersJoinTheFirst() throws Exception {
         try (ReplicaHubs hubs = standby(2, Signal.ALL)) {
             hubs.join(1);

@@ -182,6 +182,7 @@ class ScheduleClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void shutdownLetsTheCurrentRunFinish() {
         CountDownLatch finish = new CountDownLatch(1);
         jobs.body = (_) -> finish.await();
@@ -295,6 +296,7 @@ class ScheduleClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void standbyDoesNotRunTheSchedule() {
         this.cluster
             .properties(EVERY_MINUTE, "processhub.redundancy.strategy=replication",

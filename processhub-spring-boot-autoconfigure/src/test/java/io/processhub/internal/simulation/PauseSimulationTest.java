@@ -17,6 +17,7 @@ import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -82,6 +83,7 @@ class PauseSimulationTest {
 
     @ParameterizedTest
     @EnumSource(Rival.class)
+    @Tag("extended")
     void pauseHoldsWhateverHappensAtTheSameTime(Rival rival) {
         Seeds.run(4, (seed) -> {
             ScenarioCluster cluster = cluster(seed, seed % 2 == 0,

@@ -19,6 +19,7 @@ import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Replication;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +70,7 @@ class QuarantineSimulationTest {
 
     @ParameterizedTest(name = "quorum: {0}")
     @ValueSource(booleans = { false, true })
+    @Tag("extended")
     void theCrashesEndWhenMembersAreRestarted(boolean quorum) {
         Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, quorum ? new MajorityQuorum(3, true) : new Divergence()).join(3);
@@ -95,6 +97,7 @@ class QuarantineSimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void theCrashesEndWhenOneOfTwoMembersIsRestarted() {
         Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence()).join(2).start(HEALTHY).start(List.of(CULPRIT));
@@ -161,6 +164,7 @@ class QuarantineSimulationTest {
 
     @ParameterizedTest(name = "the same member: {0}")
     @ValueSource(booleans = { true, false })
+    @Tag("extended")
     void membersThatAreDisconnectedAndReturnDoNotCountAsCrashes(boolean same) {
         Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new MajorityQuorum(3, true)).join(3)

@@ -50,6 +50,7 @@ class QuorumSimulationTest {
 
     @ParameterizedTest
     @MethodSource("strategies")
+    @Tag("extended")
     void invariantsHoldWhenMembersReachOnlyTheOldest(PartitionToleranceStrategy tolerance) {
         play(SEEDS / 5, (seed) -> Chaos.withPartialPartitions(seed, tolerance));
     }
@@ -67,6 +68,7 @@ class QuorumSimulationTest {
 
     @ParameterizedTest
     @MethodSource
+    @Tag("extended")
     void aClusterGrowsToSevenAndShrinksToOne(PartitionToleranceStrategy tolerance) {
         play(SEEDS / 5, (seed) -> Chaos.growAndShrink(seed, tolerance));
     }

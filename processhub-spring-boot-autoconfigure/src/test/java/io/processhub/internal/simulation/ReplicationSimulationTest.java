@@ -72,6 +72,7 @@ class ReplicationSimulationTest {
 
     @ParameterizedTest
     @MethodSource("tolerances")
+    @Tag("extended")
     void promotedReplicaContinuesFromTheLatestCheckpoint(PartitionToleranceStrategy tolerance) {
         long promotions = Seeds.sum(2 * SEEDS, (seed) -> Chaos.promotions(seed, tolerance));
         assertThat(promotions).as("promotions that continued from a checkpoint").isPositive();
@@ -83,6 +84,7 @@ class ReplicationSimulationTest {
      */
     @ParameterizedTest
     @MethodSource("tolerances")
+    @Tag("extended")
     void activeRoleDoesNotMoveWhenMembersRejoin(PartitionToleranceStrategy tolerance) {
         Simulation simulation = new Simulation(Seeds.one(), null, tolerance);
         simulation.network().calm();

@@ -3,6 +3,7 @@ package io.processhub.internal.simulation;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +41,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void startThatAwaitsBeanCreationEitherRunsTheChildOrHasNoEffect() {
         assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.awaiting(seed, new Divergence()))
                 + Seeds.sum(SEEDS / 10, (seed) -> Chaos.awaiting(seed, new MajorityQuorum(1, true))))
@@ -48,6 +50,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void memberIsRemovedAfterGoodbyeEvenIfItsNodeStays() {
         assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.withStoppingHubs(seed, new Divergence()))
                 + Seeds.sum(SEEDS / 10, (seed) -> Chaos.withStoppingHubs(seed, new MajorityQuorum(1, true))))
@@ -64,6 +67,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void retriedStopDoesNotStopAChildThatWasStartedAgain() {
         assertThat(Seeds.sum(SEEDS / 10, (seed) -> Chaos.withRetriedStops(seed, new Divergence()))
                 + Seeds.sum(SEEDS / 10, (seed) -> Chaos.withRetriedStops(seed, new MajorityQuorum(1, true))))
