@@ -42,6 +42,11 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
         return deletion > 0 && this.origin < deletion;
     }
 
+    /** Return whether both origins are known, and this one is later. */
+    boolean beganAfter(Lineage other) {
+        return other.origin > 0 && this.origin > other.origin;
+    }
+
     boolean sharesHistoryWith(Lineage other) {
         return this.origin == other.origin || this.origin == RELOADED.origin || other.origin == RELOADED.origin;
     }

@@ -132,12 +132,15 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
      */
     public StateCopy merge(StateCopy other) {
         StateCopy later = (other.epoch > this.epoch) ? other : this;
-        if (this.startId != other.startId && this.lineage.isSeparatedByStop(other.lineage)) {
-            // The child was stopped and started again, which ends its state.
+        StateCopy earlier = (later == this) ? other : this;
+        // A stop ends a child's state. The next start has the higher epoch, unless the
+        // other side of a partition missed the stop and kept moving the child.
+        boolean restarted = this.startId != other.startId && this.lineage.isSeparatedByStop(other.lineage);
+        if (restarted && !(earlier.hasContent() && earlier.lineage.beganAfter(later.lineage))) {
             return later;
         }
         long deletedAt = Math.max(this.lineage.deletedAt(), other.lineage.deletedAt());
-        int order = compare(other, deletedAt);
+        int order = restarted ? Long.compare(this.lineage.origin(), other.lineage.origin()) : compare(other, deletedAt);
         StateCopy winner = (order == 0) ? later : (order > 0) ? this : other;
         StateCopy loser = (winner == this) ? other : this;
         boolean keepsEpoch = winner.epoch > loser.epoch

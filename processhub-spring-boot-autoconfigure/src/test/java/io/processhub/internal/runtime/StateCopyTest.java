@@ -92,6 +92,17 @@ class StateCopyTest {
         assertThat(merge(this.real, StateCopy.of(second, new Lineage(200, 0, 2, 1, false))).bytes()).containsExactly(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void stateOfANewStartWinsOverAnInstanceThatMissedTheStop(boolean beganEmpty) {
+        StateCopy stale = write(open(beganEmpty ? null : this.real, 2000, 150, 3, false), 1, 2);
+        StateCopy merged = merge(stale,
+                StateCopy.of(new StoredState(8, 900, 1, new byte[] { 7 }), new Lineage(200, 0, 2, 1, false)));
+        assertThat(merged.bytes()).containsExactly(7);
+        assertThat(merged.epoch()).isGreaterThan(2000);
+        assertThat(merged.discarded()).isTrue();
+    }
+
     @Test
     void deletionEndsEarlierHistoriesOnly() {
         StateCopy deleted = delete(open(null, 6, 200, 2, false), 300);

@@ -52,6 +52,11 @@ final class SimChild {
         return String.valueOf(this.start.spec().args());
     }
 
+    /** Return whether the child has run before, and should therefore find a state. */
+    boolean isResumed() {
+        return this.start.resumed() || epoch() != startEpoch();
+    }
+
     long startId() {
         return this.start.startId();
     }

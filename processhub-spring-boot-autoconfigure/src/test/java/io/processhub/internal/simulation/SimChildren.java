@@ -181,7 +181,7 @@ final class SimChildren {
             .states()
             .open(new StateClaim(child.key(), child.startId(), child.epoch(),
                     new Lineage(this.scheduler.now().toEpochMilli(), 0, this.node.name().hashCode(), 1,
-                            this.simulation.setup().isQuorate())));
+                            this.simulation.setup().isQuorate(), child.isResumed())));
         child.writeWith(writer);
         return writer.count();
     }

@@ -120,12 +120,17 @@ final class SimStates {
         other.entries.forEach((key, theirs) -> this.entries.merge(key, theirs, (mine, _) -> {
             StateCopy merged = (bug == Bug.HIGHER_EPOCH_WINS_STATE) ? ((mine.epoch() >= theirs.epoch()) ? mine : theirs)
                     : ((StateEntry) new NewerStateMergePolicy().merge(merging(theirs), merging(mine))).copy();
-            if (bug == null && !merged.discarded() && !(continues(merged, mine) && continues(merged, theirs))) {
+            StateCopy younger = (mine.lineage().origin() > theirs.lineage().origin()) ? mine : theirs;
+            boolean complete = (mine.startId() == theirs.startId()) ? includes(merged, mine) && includes(merged, theirs)
+                    : includes(merged, younger);
+            if (bug == null && !merged.discarded() && !complete) {
                 throw new AssertionError(
                         "a merge discarded writes of " + key + " silently: " + mine + " and " + theirs);
             }
             return merged;
         }));
+        // A stop and a new start on either side have ended the earlier state.
+        this.beforePartition.keySet().retainAll(other.beforePartition.keySet());
         this.partitioned = false;
         this.entries.forEach(this::check);
     }
@@ -151,15 +156,14 @@ final class SimStates {
         if (before != null && (before.startId() != entry.startId() || before.discarded() && entry.discarded())) {
             this.beforePartition.remove(key);
         }
-        else if (before != null && !this.partitioned && !continues(entry, before)) {
+        else if (before != null && !this.partitioned && !includes(entry, before)) {
             throw new AssertionError(
                     "the state of " + key + " was lost in a partition: " + before + " became " + entry);
         }
     }
 
-    /** A child that was stopped and started again need not continue its state. */
-    private static boolean continues(StateCopy later, StateCopy earlier) {
-        return later.startId() != earlier.startId() || Value.of(later).writes().startsWith(Value.of(earlier).writes());
+    private static boolean includes(StateCopy later, StateCopy earlier) {
+        return Value.of(later).writes().startsWith(Value.of(earlier).writes());
     }
 
 }
