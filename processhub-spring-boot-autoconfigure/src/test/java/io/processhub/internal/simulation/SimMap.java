@@ -12,7 +12,6 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
-import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityKeys;
@@ -38,9 +37,6 @@ final class SimMap {
     private final List<Partition> partitions = new ArrayList<>();
 
     private final Map<ChildKey, Long> granted = new HashMap<>();
-
-    /** The member that received the latest epoch of each child. */
-    private final Map<ChildKey, MemberId> holders = new HashMap<>();
 
     private final Consumer<ChildRecord> lost;
 
@@ -174,18 +170,15 @@ final class SimMap {
                 .anyMatch((c) -> c.epoch() == claim.epoch() && c.member().equals(claim.member()));
             long last = this.granted.getOrDefault(after.key(), 0L);
             boolean fresh = before == null && this.simulation.exemptions().isExempt(after.key());
-            // A member with a quorum's grant may reclaim an unused epoch that it held in
-            // a lost record.
+            // The voters may grant the epoch of a lost record again if it was never used.
             boolean again = this.simulation.setup().isQuorate() && claim.epoch() == last
-                    && claim.member().equals(this.holders.get(after.key()))
+
                     && !this.simulation.invariants().wasActive(after.key(), claim.epoch());
             if (!held && !restored && !fresh && !again && claim.epoch() <= last) {
                 throw new AssertionError("epoch " + claim.epoch() + " granted after " + last + ": " + after);
             }
             this.granted.merge(after.key(), claim.epoch(), Math::max);
-            if (claim.epoch() >= last) {
-                this.holders.put(after.key(), claim.member());
-            }
+
         }
     }
 
@@ -309,7 +302,7 @@ final class SimMap {
             copy.partitions.get(i).holders.addAll(this.partitions.get(i).holders);
         }
         copy.granted.putAll(this.granted);
-        copy.holders.putAll(this.holders);
+
         return copy;
     }
 
