@@ -196,7 +196,8 @@ public final class StateRows {
                 entryOf(state, plain), supportsTransactions() ? this.clock.millis() : 0);
     }
 
-    private Map<ChildKey, StoredState> update(List<Request> batch) {
+    /** Execute one batch. This method blocks. */
+    Map<ChildKey, StoredState> update(List<Request> batch) {
         if (this.database != null
                 && batch.stream().anyMatch((request) -> request.command() instanceof StateCommand.Open)) {
             // Another member may already have stored keys in tables that this one has not
@@ -263,13 +264,20 @@ public final class StateRows {
                 ? store.write(writes).size() == writes.size() : Objects.requireNonNull(this.database).commit(commits)) {
             return;
         }
-        if (saves.size() == 1) {
-            StoredState row = peek(saves.getFirst().key());
-            results.compute(saves.getFirst().key(), (_, _) -> row);
+        Map<ChildKey, Entry> rows = store.read(saves.stream().map(Request::key).toList());
+        List<Request> unwritten = new ArrayList<>();
+        for (Request request : saves) {
+            StoredState state = ((StateCommand.Save) request.command()).state();
+            StoredState row = stateOf(rows.get(request.key()));
+            results.compute(request.key(), (_, _) -> row);
+            if (saves.size() > 1 && row != null && row.epoch() == state.epoch() && row.version() < state.version()) {
+                unwritten.add(request);
+            }
         }
-        else {
-            save(store, saves.subList(0, saves.size() / 2), results);
-            save(store, saves.subList(saves.size() / 2, saves.size()), results);
+        // These writes were rolled back. Halving isolates one whose message caused that.
+        if (!unwritten.isEmpty()) {
+            save(store, unwritten.subList(0, unwritten.size() / 2), results);
+            save(store, unwritten.subList(unwritten.size() / 2, unwritten.size()), results);
         }
     }
 

@@ -1,14 +1,33 @@
 package io.processhub.internal.state;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.durability.JdbcEntityStore;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.Attachments;
 import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.runtime.WriteMonitor;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -70,6 +89,40 @@ class EntityFencingTest {
     void aDelayedRemovalLeavesAStateAlone() {
         assertThat(saves(ANN, open(ANN, 5))).isTrue();
         assertThat(send(ANN, 5, new StateCommand.Forget(KEY, 5)).bytes()).containsExactly(ANN);
+    }
+
+    @Test
+    void fencedRowsCostABatchOneExtraRead() {
+        AtomicInteger operations = new AtomicInteger();
+        DataSource database = new DelegatingDataSource(H2Databases.inMemory()) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                operations.incrementAndGet();
+                return super.getConnection();
+            }
+        };
+        DurableTables tables = new DurableTables(DurableTables.PREFIX);
+        tables.createForEntities(database);
+        StateRows rows = new StateRows(new JdbcEntityStore(database, tables, "hub", TestApplications.LONG), null,
+                new WriteMonitor(System::nanoTime), InstantSource.system());
+        Function<Stream<StateCommand>, Map<ChildKey, StoredState>> execute = (commands) -> rows
+            .update(commands.map((command) -> new StateRows.Request(command.key(), command, Attachments.NONE, false))
+                .toList());
+        List<ChildKey> keys = IntStream.range(0, 100).mapToObj((i) -> EntityKeys.of("wallet", "w" + i)).toList();
+        List<ChildKey> fenced = List.of(keys.get(7), keys.get(70));
+        long version = execute
+            .apply(keys.stream()
+                .map((key) -> new StateCommand.Open(
+                        new StateClaim(key, EntityKeys.START_ID, fenced.contains(key) ? 6 : 5))))
+            .get(keys.getFirst())
+            .version();
+        StoredState state = new StoredState(EntityKeys.START_ID, 5, version + 1, new byte[] { 1 });
+        operations.set(0);
+        Map<ChildKey, StoredState> results = execute
+            .apply(keys.stream().map((key) -> new StateCommand.Save(key, state)));
+        assertThat(operations).hasValue(2);
+        assertThat(keys).filteredOn((key) -> results.get(key).version() != state.version()).isEqualTo(fenced);
+        assertThat(keys).filteredOn((key) -> Objects.requireNonNull(rows.peek(key)).bytes() == null).isEqualTo(fenced);
     }
 
 }
