@@ -2,13 +2,14 @@ package io.processhub.internal.quorum;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.Member;
@@ -171,10 +172,13 @@ public final class Lease {
      */
     List<String> responsiveVoters() {
         Instant since = this.member.now().minus(this.times.duration());
-        return this.voting.voters().stream().filter((voter) -> {
-            Peer peer = this.peers.get(voter.id());
-            return voter.id().equals(this.member.self()) || peer != null && peer.respondedAt.isAfter(since);
-        }).map((voter) -> voter.id().address()).toList();
+        List<String> addresses = new ArrayList<>();
+        for (Member voter : this.voting.voters()) {
+            if (voter.id().equals(this.member.self()) || lastResponse(voter.id()).isAfter(since)) {
+                addresses.add(voter.id().address());
+            }
+        }
+        return addresses;
     }
 
     /** Record that a quorum has granted a child to this member. */
@@ -351,7 +355,7 @@ public final class Lease {
      * it grants a child to another member.
      */
     private Instant endOf(Round round) {
-        return round.sentAt().plus(shortest(round.votes().values().stream()));
+        return round.sentAt().plus(shortest(round.votes().values()));
     }
 
     /**
@@ -359,18 +363,21 @@ public final class Lease {
      * and the given ones. The durations differ while a rolling deployment changes the
      * setting.
      */
-    private Duration shortest(Stream<Duration> others) {
-        Stream<Duration> voters = this.voting.voters()
-            .stream()
-            .map((voter) -> this.peers.get(voter.id()))
-            .filter(Objects::nonNull)
-            .map((peer) -> peer.lease);
-        return Stream.concat(others, voters).reduce(this.times.duration(), (a, b) -> (a.compareTo(b) <= 0) ? a : b);
+    private Duration shortest(Collection<Duration> others) {
+        List<Duration> durations = new ArrayList<>(others);
+        durations.add(this.times.duration());
+        for (Member voter : this.voting.voters()) {
+            Peer peer = this.peers.get(voter.id());
+            if (peer != null) {
+                durations.add(peer.lease);
+            }
+        }
+        return Collections.min(durations);
     }
 
     /** Return the interval between two renewal requests. */
     Duration interval() {
-        return new LeaseTimes(shortest(Stream.empty())).interval();
+        return new LeaseTimes(shortest(List.of())).interval();
     }
 
     /**
@@ -411,6 +418,9 @@ public final class Lease {
      * another member.
      */
     void endLimited() {
+        if (this.limits.isEmpty()) {
+            return;
+        }
         this.limits.entrySet()
             .stream()
             .filter((limit) -> !this.member.now().isBefore(limit.getValue()))

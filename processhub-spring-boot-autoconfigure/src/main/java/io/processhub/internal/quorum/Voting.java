@@ -24,6 +24,8 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
 
     private boolean missed;
 
+    private ConnectedVoters connected = new ConnectedVoters(null, List.of(), List.of());
+
     private String lastLogged = "";
 
     /**
@@ -62,15 +64,19 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
         return this.adoptedAt;
     }
 
+    /** Caches {@link #voters()}, which the event loop calls for every input. */
+    private record ConnectedVoters(@Nullable VoterSet voterSet, List<Member> members, List<Member> voters) {
+    }
+
     /** Return the connected voters, including this member if it is a voter. */
     List<Member> voters() {
         VoterSet present = this.voterSet;
-        return (present == null) ? List.of()
-                : this.member.membership()
-                    .members()
-                    .stream()
-                    .filter((member) -> present.hasVoter(member.id()))
-                    .toList();
+        List<Member> members = this.member.membership().members();
+        if (present != this.connected.voterSet() || members != this.connected.members()) {
+            this.connected = new ConnectedVoters(present, members,
+                    members.stream().filter((member) -> present != null && present.hasVoter(member.id())).toList());
+        }
+        return this.connected.voters();
     }
 
     /**

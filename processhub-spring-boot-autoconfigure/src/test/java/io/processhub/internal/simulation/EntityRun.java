@@ -170,6 +170,10 @@ final class EntityRun {
                 found.add("the map retains " + mapped);
             }
         }
+        if (!found.isEmpty()) {
+            // Skip the search of the members' memory, which is slow.
+            return found;
+        }
         for (SimNode node : this.simulation.alive()) {
             // The quarantine needs the crash history, which has only recent takeovers.
             node.retaining(KEYS)

@@ -2,7 +2,6 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Random;
 
@@ -12,8 +11,7 @@ import java.util.Random;
  */
 final class Scheduler {
 
-    private final PriorityQueue<Event> events = new PriorityQueue<>(
-            Comparator.comparing(Event::at).thenComparingLong(Event::number));
+    private final PriorityQueue<Event> events = new PriorityQueue<>();
 
     private final Random random;
 
@@ -33,7 +31,14 @@ final class Scheduler {
         this.random = new Random(seed);
     }
 
-    private record Event(Instant at, long number, Runnable action) {
+    private record Event(Instant at, long number, Runnable action) implements Comparable<Event> {
+
+        @Override
+        public int compareTo(Event other) {
+            int order = this.at.compareTo(other.at);
+            return (order != 0) ? order : Long.compare(this.number, other.number);
+        }
+
     }
 
     Instant now() {
