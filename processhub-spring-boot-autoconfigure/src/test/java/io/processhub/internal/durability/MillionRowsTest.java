@@ -20,10 +20,12 @@ import io.processhub.ChildRecord;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.durability.JdbcStates;
+import io.processhub.internal.runtime.Attachments;
 import io.processhub.internal.runtime.ConditionalEntityStore.Write;
 import io.processhub.internal.runtime.DueAlarm;
 import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.runtime.MessageChange;
+import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.runtime.StoredMessage;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.runtime.TransactionalStore;
@@ -179,6 +181,10 @@ class MillionRowsTest {
                 assertThat(entities.write(keys.stream().map((key) -> Write.between(key, saved, null)).toList()))
                     .hasSize(count);
             });
+            if (Dialect.of(database) == Dialect.POSTGRESQL) {
+                operations.put("activate and save " + count + " entities with keys",
+                        () -> activateAndSave(entities, store, keys));
+            }
             operations.put("save, load and delete " + count + " states", () -> {
                 states.save(keys.stream()
                     .collect(Collectors.toMap((key) -> key, (_) -> new StoredState(1, ++this.epoch, 1, new byte[20]))));
@@ -194,6 +200,20 @@ class MillionRowsTest {
             });
         }
         return operations;
+    }
+
+    private static void activateAndSave(JdbcEntityStore entities, TransactionalStore store, List<ChildKey> keys) {
+        Entry saved = new Entry(1, 2, new byte[20], null);
+        assertThat(entities.raiseEpochs(keys.stream().collect(Collectors.toMap((key) -> key, (_) -> 1L)), 1))
+            .hasSameSizeAs(keys);
+        Attachments receipt = new Attachments(
+                Map.of(UUID.randomUUID(),
+                        new StateEnvelope.Receipt(0, System.currentTimeMillis(), new byte[1], null, 1)),
+                List.of(), false);
+        assertThat(store.commit(keys.stream()
+            .map((key) -> new TransactionalStore.Commit(key, Write.between(key, ENTRY, saved), receipt))
+            .toList())).isTrue();
+        entities.write(keys.stream().map((key) -> Write.between(key, saved, null)).toList());
     }
 
 }

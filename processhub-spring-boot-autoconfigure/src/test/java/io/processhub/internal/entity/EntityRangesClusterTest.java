@@ -13,6 +13,7 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.persistence.AccountCluster;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.support.LongRun;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterAll;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -88,11 +91,33 @@ class EntityRangesClusterTest {
         assertThat(epochs).isSorted().doesNotHaveDuplicates();
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = { WalletApi.class, Wallets.CartApi.class })
+    void firstCallThatRacesADeletionTakesEffectBeforeOrAfterIt(Class<? extends Wallets.Money> api) {
+        for (int i = 0; i < LongRun.size(12, 500); i++) {
+            String id = "raced" + i;
+            ProcessHubTemplate deleting = this.cluster.members().get(i % 2).hub();
+            ProcessHubTemplate calling = this.cluster.members().get(1 - i % 2).hub();
+            Wallets.Money entity = calling.entity(api, id);
+            String child = EntityKeys.of((api == WalletApi.class) ? "wallet" : "cart", id).value();
+            entity.deposit(5);
+            calling.stop(child).join().orThrow();
+            CompletableFuture<?> deletion = CompletableFuture.runAsync(() -> deleting.deleteEntity(api, id).join(),
+                    Thread::startVirtualThread);
+            long reply = entity.deposit(1);
+            deletion.join();
+            calling.stop(child).join();
+            assertThat(List.of(reply, entity.balance())).isIn(List.of(6L, 0L), List.of(1L, 1L));
+        }
+    }
+
     @Test
     void restartRightAfterTheActivationIsNotLost() {
         List<String> ids = idsOfOneRange("restarted", 2);
         ids.forEach((id) -> wallet(id).deposit(1));
-        beside(ids.getLast()).restart(key(ids.getLast()).value());
+        ProcessHubTemplate other = beside(ids.getLast());
+        await().until(() -> other.find(key(ids.getLast()).value()).isPresent());
+        other.restart(key(ids.getLast()).value());
         await().until(() -> Wallets.probe.count("activate wallet/" + ids.getLast()) == 2);
     }
 

@@ -10,8 +10,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -27,6 +29,7 @@ import io.processhub.StateWatch;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.persistence.AccountCluster.Handle;
 import io.processhub.internal.persistence.Accounts.Entries;
+import io.processhub.internal.state.CheckpointCounts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +82,42 @@ class H2TransactionsClusterTest extends DatabaseContracts {
         }
         assertThat(replies).map(Future::state).containsOnly(commits ? Future.State.SUCCESS : Future.State.FAILED);
         assertThat(other.call().amounts()).isEqualTo(account.call().amounts()).hasSize(commits ? 1 : 0);
+    }
+
+    @Test
+    void pipelinedWritesShareACommitThatMessagesAndWatchesWaitFor() throws Exception {
+        Handle account = this.cluster.create("durable");
+        Handle receiver = this.cluster.create("durable");
+        account.call().plain(script((a) -> a.add(0)));
+        LocalHub holder = this.cluster.kit().awaitRunning(account.id()).bean(LocalHub.class);
+        Queue<Integer> watched = new ConcurrentLinkedQueue<>();
+        AtomicInteger executed = new AtomicInteger();
+        String deposit = script((a) -> {
+            a.add(1);
+            if (executed.incrementAndGet() == 2) {
+                a.hub().send(receiver.message((r) -> r.add(2)));
+            }
+        });
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+                Connection blocker = this.cluster.bean(DataSource.class).getConnection();
+                Statement sql = blocker.createStatement()) {
+            blocker.setAutoCommit(false);
+            sql.execute("update PROCESSHUB_ENTITY set epoch = epoch where child_key = '" + account.id() + "'");
+            IntStream.range(0, 20).forEach((_) -> threads.submit(() -> account.call().plain(deposit)));
+            await().until(() -> executed.get() == 20);
+            try (StateWatch _ = this.cluster.hub()
+                .watch(account.id(), Entries.class, (state) -> watched.add(state.orElseThrow().amounts().size()))) {
+                CheckpointCounts before = holder.checkpoints();
+                await().until(() -> holder.checkpoints().failed() > before.failed());
+                assertThat(watched).isSubsetOf(1);
+                assertThat(receiver.call().amounts()).isEmpty();
+                blocker.commit();
+                await().until(() -> watched.contains(21));
+                assertThat(holder.checkpoints().written() - before.written()).as("writes for 20 calls and one message")
+                    .isBetween(1L, 5L);
+            }
+        }
+        receiver.awaitState(2L);
     }
 
     @Test

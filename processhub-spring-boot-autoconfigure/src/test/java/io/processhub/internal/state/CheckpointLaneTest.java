@@ -278,4 +278,14 @@ class CheckpointLaneTest {
         assertThat(lane.awaitConfirmation(1, LONG)).contains("stopped or replaced").doesNotContain("lease");
     }
 
+    @Test
+    void writeThatTimesOutNamesOnlyTheTimeout() {
+        CheckpointWriter lane = begin(CLAIM);
+        this.store.hold();
+        lane.putForConfirmation(state(1), false);
+        assertThat(lane.awaitConfirmation(1, SHORT))
+            .isEqualTo("the store did not confirm it within 30 ms (processhub.save-timeout)");
+        this.store.release();
+    }
+
 }
