@@ -121,7 +121,18 @@ public final class MembershipHandshake {
         }
     }
 
+    /**
+     * Handle a node that runs no hub. If its member was leaving and has no children left,
+     * its goodbye was lost. For any other member, the report may predate the start of its
+     * hub.
+     */
     public void absent(CoordinatorInput.Absent absent) {
+        for (Member other : this.member.membership().others()) {
+            if (other.node().equals(absent.node()) && other.isLeaving()
+                    && this.registry.view().list(other.id(), "", 1).isEmpty()) {
+                remove(other.id());
+            }
+        }
         this.member.membership().absent(absent.node());
     }
 
@@ -131,16 +142,20 @@ public final class MembershipHandshake {
      * sender can no longer resend.
      */
     public void receive(Message.Goodbye goodbye) {
-        publishChanges();
         boolean updates = this.voting.isRequired() && !this.member.membership().saidGoodbye(goodbye.member());
-        this.member.membership().leave(goodbye.member(), this.member.now());
-        publishChanges();
+        remove(goodbye.member());
         this.member.membership()
             .staying()
             .stream()
             .findFirst()
             .filter((oldest) -> updates && !oldest.id().equals(this.member.self()))
             .ifPresent((oldest) -> this.member.send(oldest.node(), goodbye));
+    }
+
+    private void remove(MemberId left) {
+        publishChanges();
+        this.member.membership().leave(left, this.member.now());
+        publishChanges();
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.Message;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
@@ -78,6 +79,19 @@ class NodesWithoutHubTest {
             SimNode next = simulation.join();
             simulation.run(Duration.ofSeconds(30));
             assertThat(next.running()).hasSize(KEYS.size());
+        });
+    }
+
+    @Test
+    void memberIsRemovedAlthoughItsGoodbyeWasLostAndItsNodeStays() {
+        Seeds.run(5, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, new Divergence());
+            stage.simulation().keepNodes();
+            stage.dropMessages((_, way) -> way.message() instanceof Message.Goodbye);
+            stage.b().drain();
+            stage.c().drain();
+            stage.advance(25_000);
+            assertThat(stage.a().members()).hasSize(1);
         });
     }
 
