@@ -118,6 +118,8 @@ class LostVotersScenariosTest {
             stage.a().pause(Duration.ofSeconds(30));
             stage.simulation().sides().split(List.of(stage.a()), 5, 10);
             stage.simulation().kill(stage.b());
+            // A name that two listed members share would identify neither.
+            stage.await("the removal of both voters", () -> stage.c().members().size() == 1);
             List<SimNode> successors = Stream.of(stage.a(), stage.b())
                 .map(stage.simulation()::restartAtNewAddress)
                 .toList();

@@ -186,11 +186,23 @@ final class SimMap {
         if (after.claims().size() > this.simulation.maxClaims()) {
             throw new AssertionError("too many claims for one child: " + after);
         }
-        long active = after.claims().stream().filter((claim) -> claim.role() == Role.ACTIVE).count();
+        long active = after.claims()
+            .stream()
+            .filter((claim) -> claim.role() == Role.ACTIVE && !isFenced(claim))
+            .count();
         if (active > 1 && this.simulation.setup().hasOneActive()
                 && !this.simulation.exemptions().isExemptDueToPartition()) {
             throw new AssertionError("two active replicas of one child: " + after);
         }
+    }
+
+    /**
+     * Return whether the voters have ended a claim. A stale record can list it until the
+     * members have a quorum to release it.
+     */
+    private boolean isFenced(Claim claim) {
+        return this.simulation.setup().isQuorate()
+                && this.simulation.alive().stream().noneMatch((node) -> node.id().equals(claim.member()));
     }
 
     /**

@@ -228,7 +228,7 @@ class VotingScenariosTest {
         // Require a majority of a fixed sample, because not every seed exposes the
         // mutant.
         for (long seed = 0; seed < SEEDS_PER_MUTANT && found <= SEEDS_PER_MUTANT / 2; seed++) {
-            found += isShown(loader, seed) ? 1 : 0;
+            found += isShown(loader, mutant, seed) ? 1 : 0;
         }
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
         assertThat(found).as("seeds that expose %s", mutant).isGreaterThan(SEEDS_PER_MUTANT / 2);
@@ -245,9 +245,10 @@ class VotingScenariosTest {
 
     /**
      * Return whether the scenario fails. The failure must be a child that is active twice
-     * or under an outdated epoch, not merely a different outcome.
+     * or under an outdated epoch, not merely a different outcome. The exception is a
+     * retained range, which only blocks an activation.
      */
-    private static boolean isShown(MutantLoader loader, long seed) throws ReflectiveOperationException {
+    private static boolean isShown(MutantLoader loader, Mutant mutant, long seed) throws ReflectiveOperationException {
         try {
             loader.run(seed);
             return false;
@@ -255,7 +256,7 @@ class VotingScenariosTest {
         catch (InvocationTargetException ex) {
             assertThat(ex.getCause()).isInstanceOf(AssertionError.class)
                 .message()
-                .containsAnyOf(": two active ", " active under ");
+                .containsPattern((mutant == Mutant.RANGE_RETAINED) ? " active on " : ": two active | active under ");
             return true;
         }
     }
