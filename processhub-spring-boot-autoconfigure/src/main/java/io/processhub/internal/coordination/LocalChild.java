@@ -11,6 +11,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.registry.MapCalls;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.restart.ExitReason;
 import io.processhub.restart.RestartDecision;
@@ -42,8 +43,7 @@ final class LocalChild {
     private final long startId;
 
     /**
-     * Whether the record has changed since it was created, other than by gaining
-     * replicas.
+     * Whether the child may have run since it was started.
      */
     private final boolean resumed;
 
@@ -93,15 +93,16 @@ final class LocalChild {
 
     /**
      * Create the state of a child that is about to be started.
-     * @param arriving whether another member transferred the child to this member
+     * @param source how this member obtained the claim
      */
-    LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, boolean arriving, Instant now) {
-        this.arriving = arriving;
+    LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, MapCalls.ClaimSource source, Instant now) {
+        this.arriving = source == MapCalls.ClaimSource.RECEIVED;
         this.spec = row.spec();
         this.revision = row.revision();
         this.args = row.spec().args();
         this.startId = row.startId();
-        this.resumed = row.version() != row.claims().size();
+        // A record that replaces a tombstone continues its versions.
+        this.resumed = source != MapCalls.ClaimSource.CREATED && row.version() != row.claims().size();
         this.claim = claim;
         this.startEpoch = claim.epoch();
         this.policy = policy;

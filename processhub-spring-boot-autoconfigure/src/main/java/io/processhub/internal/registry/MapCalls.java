@@ -39,10 +39,10 @@ public final class MapCalls {
     private final Map<Long, List<RegistryCommand>> open = new HashMap<>();
 
     /**
-     * The epochs of the claims that this member took itself, as opposed to receiving them
-     * in a transfer. An entry is removed when its child starts.
+     * The claims that this member took itself, as opposed to receiving them in a
+     * transfer. An entry is removed when its child starts.
      */
-    private final Map<ChildKey, Long> taken = new HashMap<>();
+    private final Map<ChildKey, Taken> taken = new HashMap<>();
 
     /** The creations that have been applied only to the view. */
     private final Map<ChildKey, RegistryCommand.Create> deferred = new HashMap<>();
@@ -58,22 +58,38 @@ public final class MapCalls {
         this.quorum = quorum;
     }
 
+    /** How this member obtained a claim. */
+    public enum ClaimSource {
+
+        /** It created the record, so the child has not run since it was started. */
+        CREATED,
+
+        /** It took the claim of a child that may have run before. */
+        TAKEN,
+
+        /** Another member transferred the claim. */
+        RECEIVED
+
+    }
+
+    private record Taken(long epoch, ClaimSource source) {
+    }
+
     public boolean isBusy(ChildKey key) {
         return this.busy.contains(key);
     }
 
     /**
-     * Return whether this member took a claim itself rather than receiving it in a
-     * transfer. The information is discarded afterwards, so call this only once, when the
-     * child starts.
+     * Return how this member obtained a claim. The information is discarded afterwards,
+     * so call this only once, when the child starts.
      */
-    public boolean hasTaken(ChildKey key, long epoch) {
-        Long taken = this.taken.remove(key);
-        return taken != null && taken == epoch;
+    public ClaimSource sourceOf(ChildKey key, long epoch) {
+        Taken taken = this.taken.remove(key);
+        return (taken != null && taken.epoch() == epoch) ? taken.source() : ClaimSource.RECEIVED;
     }
 
     /**
-     * Discard the information for {@link #hasTaken}, because this member no longer has a
+     * Discard the information for {@link #sourceOf}, because this member no longer has a
      * claim on the child.
      */
     public void clearTaken(ChildKey key) {
@@ -101,7 +117,7 @@ public final class MapCalls {
         ChildRecord row = command.apply(this.view.get(command.key()));
         this.updates.apply(row);
         this.member.outbox().publish(row);
-        this.taken.put(row.key(), row.epoch());
+        this.taken.put(row.key(), new Taken(row.epoch(), ClaimSource.TAKEN));
         this.deferred.put(row.key(), command);
         // The lease renewal that reports the grant queues the child again, so that many
         // records are written together.
@@ -155,8 +171,11 @@ public final class MapCalls {
     public void applyResponse(RegistryCommand command, @Nullable ChildRecord row) {
         ChildRecord known = this.view.get(command.key());
         Claim own = (row == null) ? null : row.claimOf(this.member.self());
-        if (own != null && (command instanceof RegistryCommand.Create || command instanceof RegistryCommand.Take)) {
-            this.taken.put(command.key(), own.epoch());
+        if (row != null && own != null
+                && (command instanceof RegistryCommand.Create || command instanceof RegistryCommand.Take)) {
+            boolean created = command instanceof RegistryCommand.Create create && create.startId() == row.startId()
+                    && !ChildTraits.of(row.key()).stateOutlivesRecord();
+            this.taken.put(command.key(), new Taken(own.epoch(), created ? ClaimSource.CREATED : ClaimSource.TAKEN));
         }
         if (row != null) {
             if (this.updates.apply(row)) {

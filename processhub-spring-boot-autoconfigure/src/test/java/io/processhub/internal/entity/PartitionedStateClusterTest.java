@@ -272,6 +272,21 @@ class PartitionedStateClusterTest {
         assertThat(till(2, remote.getLast()).cents()).isEqualTo(100);
     }
 
+    @Test
+    @Tag("extended")
+    void childrenThatWereStoppedAndStartedAgainOnOneSideKeepTheirNewState() {
+        start("ordinary");
+        this.cluster.split(member(2));
+        this.ids.forEach((id) -> till(2, id).add(1));
+        for (String id : this.ids) {
+            member(0).hub().stop(id).join().orThrow();
+            member(0).hub().start(ChildSpec.of(id, "ordinary", null)).join().orThrow();
+            assertThat(till(0, id).add(7)).isEqualTo(7);
+        }
+        heal();
+        awaitBalances(7);
+    }
+
     /** Delays the maps of a member that has rejoined, as a large amount of data would. */
     private static final class SlowMerge implements CoreService, SplitBrainHandlerService {
 
