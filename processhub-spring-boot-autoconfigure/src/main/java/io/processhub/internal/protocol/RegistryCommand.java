@@ -403,7 +403,7 @@ public sealed interface RegistryCommand {
 
     /**
      * The maximum number of epochs that a child is assumed to have received, without this
-     * member's knowledge, before its record was lost.
+     * member's knowledge, before its record was lost. A stop skips as many versions.
      */
     long UNSEEN = 1024;
 
@@ -443,7 +443,9 @@ public sealed interface RegistryCommand {
             spec = new ChildSpec(spec.key(), spec.type(), Json.NULL, Set.of(), metadata, null,
                     ChildSpec.DEFAULT_SHUTDOWN, Placement.ANYWHERE);
         }
-        return new ChildRecord(spec, epoch, row.version() + 1, claims, row.startId(), removedAt, row.revision());
+        // A stop skips the versions that a disconnected holder may still use.
+        long step = (removedAt != 0 && !row.isRemoved() && !claims.isEmpty()) ? UNSEEN : 1;
+        return new ChildRecord(spec, epoch, row.version() + step, claims, row.startId(), removedAt, row.revision());
     }
 
 }

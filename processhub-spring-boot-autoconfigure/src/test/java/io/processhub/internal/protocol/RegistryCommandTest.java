@@ -237,7 +237,8 @@ class RegistryCommandTest {
 
         @Test
         void leavesTheClaimsUntilTheirHoldersHaveStopped() {
-            assertThat(new Remove(KEY, 99).apply(HELD_BY_A)).isEqualTo(row(10, 6, 99, claim(A, 10)));
+            assertThat(new Remove(KEY, 99).apply(HELD_BY_A))
+                .isEqualTo(row(10, 5 + RegistryCommand.UNSEEN, 99, claim(A, 10)));
         }
 
         @Test

@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -284,6 +285,27 @@ class VotingScenariosTest {
             }
         });
         assertThat(answered.sum()).as("stops acknowledged in time").isPositive();
+    }
+
+    @Test
+    void stopWinsOverTheStatusUpdatesOfADisconnectedHolder() {
+        Seeds.run(SEEDS, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
+            ChildKey key = stage.child(stage.c(), stage.b());
+            stage.run(key, stage.c());
+            stage.awaitRenewal(stage.c());
+            stage.simulation().sides().split(List.of(stage.c()), 5, 10);
+            stage.simulation().client().stop(stage.a(), List.of(key));
+            for (int i = 0; i < 4; i++) {
+                stage.advance(150);
+                stage.c().children().fail(key);
+            }
+            stage.await("the stop", () -> stage.simulation().client().lastStop() != null);
+            assertThat(Objects.requireNonNull(stage.simulation().client().lastStop()).errors()).isEmpty();
+            stage.simulation().sides().heal();
+            stage.advance(30_000);
+            assertThat(stage.simulation().alive()).noneMatch((node) -> node.running().containsKey(key));
+        });
     }
 
 }
