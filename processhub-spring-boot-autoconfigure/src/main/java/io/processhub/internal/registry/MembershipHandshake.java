@@ -1,11 +1,13 @@
 package io.processhub.internal.registry;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
+import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
@@ -14,6 +16,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.Voting;
 
 /** Maintains the {@link MembershipView} by exchanging hello and goodbye messages. */
@@ -122,18 +125,37 @@ public final class MembershipHandshake {
     }
 
     /**
-     * Handle a node that runs no hub. If its member was leaving and has no children left,
-     * its goodbye was lost. For any other member, the report may predate the start of its
-     * hub.
+     * Handle a node that runs no hub. For a member that is not leaving, the report may
+     * predate the start of its hub.
      */
     public void absent(CoordinatorInput.Absent absent) {
         for (Member other : this.member.membership().others()) {
-            if (other.node().equals(absent.node()) && other.isLeaving()
-                    && this.registry.view().list(other.id(), "", 1).isEmpty()) {
-                remove(other.id());
+            if (other.node().equals(absent.node()) && other.isLeaving()) {
+                removeIfDrained(other.id());
             }
         }
         this.member.membership().absent(absent.node());
+    }
+
+    /**
+     * Remove a member whose goodbye was lost. If it seems to have children, either they
+     * are stuck, or its last records were lost too and must be read from the map.
+     */
+    private void removeIfDrained(MemberId left) {
+        List<ChildRecord> held = new ArrayList<>();
+        this.registry.view().forEach((row) -> {
+            if (row.claimOf(left) != null) {
+                held.add(row);
+            }
+        });
+        if (held.isEmpty()) {
+            remove(left);
+        }
+        for (ChildRecord row : held) {
+            if (!this.registry.calls().isBusy(row.key())) {
+                this.registry.calls().add(RegistryCommand.read(row.key()));
+            }
+        }
     }
 
     /**

@@ -249,14 +249,7 @@ final class SimClient {
             .removeIf((key) -> result.errors()
                 .stream()
                 .noneMatch((error) -> error instanceof ChildError.TimedOut && error.key().equals(key)));
-        if (this.awaiting && this.split && !this.quorate) {
-            // A child whose bean cannot be created is removed, which acts like a stop.
-            result.errors()
-                .stream()
-                .filter(ChildError.Refused.class::isInstance)
-                .map(ChildError::key)
-                .forEach(this::dispute);
-        }
+
         Set<ChildKey> overlapped = this.starting.getOrDefault(request, Set.of());
         this.starting.remove(request);
         result.started()
@@ -266,9 +259,12 @@ final class SimClient {
             .forEach(this.expectedRunning::add);
     }
 
-    private void dispute(ChildKey key) {
-        this.expectedRunning.remove(key);
-        this.disputed.add(key);
+    /** A child whose bean cannot be created is removed, which acts like a stop. */
+    void removed(ChildKey key) {
+        if (this.awaiting && this.split && !this.quorate) {
+            this.expectedRunning.remove(key);
+            this.disputed.add(key);
+        }
     }
 
     void stopped(long request, StopResult result) {

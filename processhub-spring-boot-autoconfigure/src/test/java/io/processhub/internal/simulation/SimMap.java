@@ -116,6 +116,9 @@ final class SimMap {
             if (next.isRemoved()) {
                 this.simulation.stateCheck().stopped(next.key());
             }
+            if (command instanceof RegistryCommand.Withdraw) {
+                this.simulation.client().removed(next.key());
+            }
             checkGrants(command instanceof RegistryCommand.Restore, current, next);
         }
         answer.accept(next);
