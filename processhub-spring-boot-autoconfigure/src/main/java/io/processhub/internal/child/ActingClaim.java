@@ -39,6 +39,8 @@ public final class ActingClaim {
 
     private final boolean resumed;
 
+    private final long stoppedAt;
+
     /**
      * The claim with which the incarnation started. It identifies the incarnation even
      * after the claim has changed.
@@ -93,6 +95,7 @@ public final class ActingClaim {
             Consumer<Claim> onClaimApplied) {
         this.spec = start.spec();
         this.resumed = start.resumed();
+        this.stoppedAt = start.stoppedAt();
         this.startId = ChildTraits.of(this.spec.key()).stateStartId(start.startId());
         this.start = start.claim();
         this.host = host;
@@ -107,9 +110,7 @@ public final class ActingClaim {
         ChildState created = new ChildState(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
                 this.spec.type(), this.host.types().stateType(this.spec.type()) != null, this.host.checkpoints(),
                 this.executionState, this::superseded);
-        if (this.resumed || claim.epoch() != this.start.epoch()) {
-            created.expectEntry();
-        }
+        created.startedAs(this.resumed || claim.epoch() != this.start.epoch(), this.stoppedAt);
         if (this.host.types().retention(this.spec.type()) != null) {
             created.stampWrites();
         }

@@ -47,6 +47,8 @@ final class LocalChild {
      */
     private final boolean resumed;
 
+    private final long stoppedAt;
+
     private RestartPolicy policy;
 
     private @Nullable RestartHistory history;
@@ -93,16 +95,17 @@ final class LocalChild {
 
     /**
      * Create the state of a child that is about to be started.
-     * @param source how this member obtained the claim
+     * @param taken {@code null} if another member transferred the child to this member
      */
-    LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, MapCalls.ClaimSource source, Instant now) {
-        this.arriving = source == MapCalls.ClaimSource.RECEIVED;
+    LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, MapCalls.@Nullable Taken taken, Instant now) {
+        this.arriving = taken == null;
+        this.stoppedAt = (taken != null) ? taken.stoppedAt() : 0;
         this.spec = row.spec();
         this.revision = row.revision();
         this.args = row.spec().args();
         this.startId = row.startId();
         // A record that replaces a tombstone continues its versions.
-        this.resumed = source != MapCalls.ClaimSource.CREATED && row.version() != row.claims().size();
+        this.resumed = (taken == null || !taken.created()) && row.version() != row.claims().size();
         this.claim = claim;
         this.startEpoch = claim.epoch();
         this.policy = policy;
@@ -205,7 +208,8 @@ final class LocalChild {
 
     /** Return the action that starts the child's thread. */
     Effect.StartChild start() {
-        return new Effect.StartChild(this.spec, current(), this.startId, this.resumed || this.incarnation > 1);
+        return new Effect.StartChild(this.spec, current(), this.startId, this.resumed || this.incarnation > 1,
+                this.stoppedAt);
     }
 
     /** Return the action that stops the child's thread. */

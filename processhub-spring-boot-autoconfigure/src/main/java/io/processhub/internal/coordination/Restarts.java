@@ -201,7 +201,7 @@ final class Restarts {
     void start(ChildRecord row, Claim claim) {
         ChildSpec spec = row.spec();
         LocalChild child = new LocalChild(row, claim, policy(spec),
-                this.registry.calls().sourceOf(spec.key(), claim.epoch()), this.member.now());
+                this.registry.calls().taken(spec.key(), claim.epoch()), this.member.now());
         this.arrivals.started(spec.key());
         boolean arriving = child.isArriving();
         if (this.quarantine.holds(child, claim)) {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 
 /**
  * Deletes the checkpoints of stopped children: when the last claim is released, and again
- * when the registry record is purged. A checkpoint that is left behind only wastes space,
- * because a new child with the same ID does not inherit it.
+ * when the registry record is purged. The first instance of a new child with the same ID
+ * discards a checkpoint that is left behind.
  */
 final class CheckpointCleaner {
 

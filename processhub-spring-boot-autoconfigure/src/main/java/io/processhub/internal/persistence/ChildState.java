@@ -88,6 +88,8 @@ public final class ChildState {
 
     private volatile boolean resumed;
 
+    private volatile long stoppedAt;
+
     private volatile boolean stampsWrites;
 
     private volatile boolean hasRun;
@@ -138,7 +140,7 @@ public final class ChildState {
 
     private CompletionStage<StateCopy> load() {
         try {
-            Lineage lineage = this.store.newLineage(this.owner.needsLease()).resumed(this.resumed);
+            Lineage lineage = this.store.newLineage(this.owner.needsLease()).startedAs(this.resumed, this.stoppedAt);
             this.newOrigin = (this.newOrigin != 0) ? this.newOrigin : lineage.origin();
             return this.store.open(this.claim.with(lineage));
         }
@@ -342,11 +344,12 @@ public final class ChildState {
     }
 
     /**
-     * Record that the child has run before, so that a state is expected. Called before
-     * the state is loaded.
+     * Record whether the child has run before, so that a state is expected, and when it
+     * was last stopped. Called before the state is loaded.
      */
-    public void expectEntry() {
-        this.resumed = true;
+    public void startedAs(boolean hasRunBefore, long lastStop) {
+        this.resumed = hasRunBefore;
+        this.stoppedAt = lastStop;
     }
 
     private void reportLoss() {
@@ -807,9 +810,10 @@ public final class ChildState {
         Thread.interrupted();
         try {
             byte[] state = used.bean().export();
-            // Merging would bring a deleted entity back.
-            if (!ChildTraits.of(this.claim.key()).stateOutlivesRecord()
-                    || !used.writes().lane().isDeletedElsewhere().toCompletableFuture().join()) {
+            // Merging would bring back the state of a deleted entity or a stopped child.
+            CompletableFuture<Boolean> ended = used.writes().lane().isEndedElsewhere().toCompletableFuture();
+            if (!(ChildTraits.of(this.claim.key()).stateOutlivesRecord() ? ended : ended.exceptionally((_) -> false))
+                .join()) {
                 offers.accept(this.claim.key(), state);
             }
         }

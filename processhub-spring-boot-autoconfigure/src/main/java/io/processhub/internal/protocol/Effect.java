@@ -96,11 +96,12 @@ public sealed interface Effect {
      * @param startId the ID of the request that started the child (see
      * {@link io.processhub.ChildRecord#startId()})
      * @param resumed whether the child may have run before
+     * @param stoppedAt when the child was stopped before this start, or 0 if unknown
      */
-    record StartChild(ChildSpec spec, Claim claim, long startId, boolean resumed) implements Effect {
+    record StartChild(ChildSpec spec, Claim claim, long startId, boolean resumed, long stoppedAt) implements Effect {
 
         public StartChild(ChildSpec spec, Claim claim, long startId) {
-            this(spec, claim, startId, false);
+            this(spec, claim, startId, false, 0);
         }
 
     }

@@ -444,7 +444,7 @@ public sealed interface RegistryCommand {
                     ChildSpec.DEFAULT_SHUTDOWN, Placement.ANYWHERE);
         }
         // A stop skips the versions that a disconnected holder may still use.
-        long step = (removedAt != 0 && !row.isRemoved() && !claims.isEmpty()) ? UNSEEN : 1;
+        long step = (removedAt != 0 && !row.isRemoved() && claims.equals(row.claims())) ? UNSEEN : 1;
         return new ChildRecord(spec, epoch, row.version() + step, claims, row.startId(), removedAt, row.revision());
     }
 

@@ -58,21 +58,15 @@ public final class MapCalls {
         this.quorum = quorum;
     }
 
-    /** How this member obtained a claim. */
-    public enum ClaimSource {
-
-        /** It created the record, so the child has not run since it was started. */
-        CREATED,
-
-        /** It took the claim of a child that may have run before. */
-        TAKEN,
-
-        /** Another member transferred the claim. */
-        RECEIVED
-
-    }
-
-    private record Taken(long epoch, ClaimSource source) {
+    /**
+     * A claim that this member took itself.
+     *
+     * @param created whether it created the record, so that the child has not run since
+     * it was started
+     * @param stoppedAt when the child was stopped before that start, or 0 if no stop is
+     * known
+     */
+    public record Taken(long epoch, boolean created, long stoppedAt) {
     }
 
     public boolean isBusy(ChildKey key) {
@@ -80,17 +74,18 @@ public final class MapCalls {
     }
 
     /**
-     * Return how this member obtained a claim. The information is discarded afterwards,
-     * so call this only once, when the child starts.
+     * Return how this member took a claim, or {@code null} if it received the claim in a
+     * transfer. The information is discarded afterwards, so call this only once, when the
+     * child starts.
      */
-    public ClaimSource sourceOf(ChildKey key, long epoch) {
+    public @Nullable Taken taken(ChildKey key, long epoch) {
         Taken taken = this.taken.remove(key);
-        return (taken != null && taken.epoch() == epoch) ? taken.source() : ClaimSource.RECEIVED;
+        return (taken != null && taken.epoch() == epoch) ? taken : null;
     }
 
     /**
-     * Discard the information for {@link #sourceOf}, because this member no longer has a
-     * claim on the child.
+     * Discard the information for {@link #taken(ChildKey, long)}, because this member no
+     * longer has a claim on the child.
      */
     public void clearTaken(ChildKey key) {
         this.taken.remove(key);
@@ -117,7 +112,7 @@ public final class MapCalls {
         ChildRecord row = command.apply(this.view.get(command.key()));
         this.updates.apply(row);
         this.member.outbox().publish(row);
-        this.taken.put(row.key(), new Taken(row.epoch(), ClaimSource.TAKEN));
+        this.taken.put(row.key(), new Taken(row.epoch(), false, 0));
         this.deferred.put(row.key(), command);
         // The lease renewal that reports the grant queues the child again, so that many
         // records are written together.
@@ -175,7 +170,8 @@ public final class MapCalls {
                 && (command instanceof RegistryCommand.Create || command instanceof RegistryCommand.Take)) {
             boolean created = command instanceof RegistryCommand.Create create && create.startId() == row.startId()
                     && !ChildTraits.of(row.key()).stateOutlivesRecord();
-            this.taken.put(command.key(), new Taken(own.epoch(), created ? ClaimSource.CREATED : ClaimSource.TAKEN));
+            this.taken.put(command.key(),
+                    new Taken(own.epoch(), created, (created && known != null) ? known.removedAt() : 0));
         }
         if (row != null) {
             if (this.updates.apply(row)) {

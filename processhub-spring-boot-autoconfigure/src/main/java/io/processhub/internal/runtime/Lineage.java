@@ -16,8 +16,11 @@ package io.processhub.internal.runtime;
  * @param leased whether a quorum strategy orders the epochs
  * @param resumed whether the child had already run when the history began, as opposed to
  * being started
+ * @param stoppedAt when the child was stopped before the start that began this history,
+ * or 0 if no stop is known
  */
-public record Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased, boolean resumed) {
+public record Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased, boolean resumed,
+        long stoppedAt) {
 
     public static final Lineage UNKNOWN = new Lineage(0, 0, 0, 0, false);
 
@@ -25,11 +28,16 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
     public static final Lineage RELOADED = new Lineage(-1, 0, 0, 0, false);
 
     public Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased) {
-        this(origin, deletedAt, opener, cluster, leased, false);
+        this(origin, deletedAt, opener, cluster, leased, false, 0);
     }
 
-    public Lineage resumed(boolean value) {
-        return new Lineage(this.origin, this.deletedAt, this.opener, this.cluster, this.leased, value);
+    /**
+     * Return the lineage for an instance, given what its member knows about the child's
+     * past.
+     */
+    public Lineage startedAs(boolean hasRun, long lastStop) {
+        return new Lineage(this.origin, this.deletedAt, this.opener, this.cluster, this.leased, hasRun,
+                Math.min(lastStop, this.origin));
     }
 
     /** Return the lineage of the empty history that a deletion begins. */
@@ -42,9 +50,12 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
         return deletion > 0 && this.origin < deletion;
     }
 
-    /** Return whether both origins are known, and this one is later. */
-    boolean beganAfter(Lineage other) {
-        return other.origin > 0 && this.origin > other.origin;
+    /**
+     * Return whether the child was stopped after the other history began, and before this
+     * one.
+     */
+    public boolean followsStopOf(Lineage other) {
+        return this.cluster == other.cluster && other.origin > 0 && other.origin < this.stoppedAt;
     }
 
     boolean sharesHistoryWith(Lineage other) {
@@ -52,17 +63,19 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
     }
 
     /**
-     * Return whether a stop separates two histories that have different start IDs. It
-     * does not if clusters that formed separately have each started the child.
+     * Return whether a stop must be assumed between two histories that have different
+     * start IDs. Without a quorum, or in clusters that formed separately, each side may
+     * have started the child instead.
      */
     boolean isSeparatedByStop(Lineage other) {
         Lineage younger = (this.origin > other.origin) ? this : other;
-        return this.cluster == 0 || other.cluster == 0
-                || this.cluster == other.cluster && this.origin != other.origin && !younger.resumed;
+        return this.cluster == 0 || other.cluster == 0 || this.cluster == other.cluster && this.origin != other.origin
+                && !younger.resumed && (younger.leased || Math.min(this.origin, other.origin) <= 0);
     }
 
     Lineage openedBy(Lineage next) {
-        return new Lineage(this.origin, this.deletedAt, next.opener, next.cluster, next.leased, this.resumed);
+        return new Lineage(this.origin, this.deletedAt, next.opener, next.cluster, next.leased, this.resumed,
+                this.stoppedAt);
     }
 
 }

@@ -132,15 +132,14 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
      */
     public StateCopy merge(StateCopy other) {
         StateCopy later = (other.epoch > this.epoch) ? other : this;
-        StateCopy earlier = (later == this) ? other : this;
-        // A stop ends a child's state. The next start has the higher epoch, unless the
-        // other side of a partition missed the stop and kept moving the child.
-        boolean restarted = this.startId != other.startId && this.lineage.isSeparatedByStop(other.lineage);
-        if (restarted && !(earlier.hasContent() && earlier.lineage.beganAfter(later.lineage))) {
-            return later;
+        if (this.startId != other.startId && this.lineage.isSeparatedByStop(other.lineage)) {
+            // A stop ends the state. Report a conflict if the stop is only assumed.
+            StateCopy earlier = (later == this) ? other : this;
+            return later.withDiscarded(
+                    later.discarded || earlier.hasContent() && !later.lineage.followsStopOf(earlier.lineage));
         }
         long deletedAt = Math.max(this.lineage.deletedAt(), other.lineage.deletedAt());
-        int order = restarted ? Long.compare(this.lineage.origin(), other.lineage.origin()) : compare(other, deletedAt);
+        int order = compare(other, deletedAt);
         StateCopy winner = (order == 0) ? later : (order > 0) ? this : other;
         StateCopy loser = (winner == this) ? other : this;
         boolean keepsEpoch = winner.epoch > loser.epoch
@@ -148,9 +147,10 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
         Lineage kept = winner.lineage;
         return new StateCopy(later.startId, keepsEpoch ? winner.epoch : loser.epoch + 1, winner.version, winner.bytes,
                 new Lineage(kept.origin(), deletedAt, keepsEpoch ? kept.opener() : 0, kept.cluster(), kept.leased(),
-                        kept.resumed()),
-                winner.last, winner.base, this.discarded || other.discarded
-                        || loser.hasContent() && !loser.lineage.predates(deletedAt) && !winner.includes(loser));
+                        kept.resumed(), kept.stoppedAt()),
+                winner.last, winner.base,
+                this.discarded || other.discarded || loser.hasContent() && !loser.lineage.predates(deletedAt)
+                        && !kept.followsStopOf(loser.lineage) && !winner.includes(loser));
     }
 
     /**
@@ -159,6 +159,9 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
     private int compare(StateCopy other, long deletedAt) {
         if (this.lineage.predates(deletedAt) != other.lineage.predates(deletedAt)) {
             return this.lineage.predates(deletedAt) ? -1 : 1;
+        }
+        if (this.lineage.followsStopOf(other.lineage) != other.lineage.followsStopOf(this.lineage)) {
+            return this.lineage.followsStopOf(other.lineage) ? 1 : -1;
         }
         if (!this.lineage.sharesHistoryWith(other.lineage)) {
             return compareHistories(other);

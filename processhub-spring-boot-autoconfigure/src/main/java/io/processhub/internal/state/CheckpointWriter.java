@@ -148,9 +148,12 @@ public final class CheckpointWriter {
         this.lineage = this.lineage.deleted(this.store.newLineage(false).origin());
     }
 
-    /** Return a stage that reports whether another instance has deleted the entity. */
-    public CompletionStage<Boolean> isDeletedElsewhere() {
-        return check().thenApply((entry) -> entry != null && this.lineage.predates(entry.lineage().deletedAt()));
+    /**
+     * Return a stage that reports whether a deletion or a stop has ended this history.
+     */
+    public CompletionStage<Boolean> isEndedElsewhere() {
+        return check().thenApply((entry) -> entry != null
+                && (this.lineage.predates(entry.lineage().deletedAt()) || entry.lineage().followsStopOf(this.lineage)));
     }
 
     private CompletionStage<@Nullable StateCopy> check() {

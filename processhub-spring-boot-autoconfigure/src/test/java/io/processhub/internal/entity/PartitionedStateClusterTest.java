@@ -275,16 +275,36 @@ class PartitionedStateClusterTest {
     @Test
     @Tag("extended")
     void childrenThatWereStoppedAndStartedAgainOnOneSideKeepTheirNewState() {
-        start("ordinary");
+        start("ordinary", "maximum");
         this.cluster.split(member(2));
         this.ids.forEach((id) -> till(2, id).add(1));
         for (String id : this.ids) {
             member(0).hub().stop(id).join().orThrow();
-            member(0).hub().start(ChildSpec.of(id, "ordinary", null)).join().orThrow();
+            member(0).hub().start(ChildSpec.of(id, id.split("-")[0], null)).join().orThrow();
             assertThat(till(0, id).add(7)).isEqualTo(7);
         }
         heal();
+        // A member leaves only after its stale instances have offered their states.
+        this.cluster.leave(member(2));
         awaitBalances(7);
+    }
+
+    @Test
+    @Tag("extended")
+    void childThatBothSidesStartedKeepsTheStateThatOneSaved() {
+        start();
+        this.cluster.split(member(2));
+        for (int i = 0; i < 20; i++) {
+            String id = "ordinary-" + i;
+            int first = i % 2 * 2;
+            this.ids.add(id);
+            member(first).hub().start(ChildSpec.of(id, "ordinary", null)).join().orThrow();
+            till(first, id).add(100);
+            member(2 - first).hub().start(ChildSpec.of(id, "ordinary", null)).join().orThrow();
+            assertThat(till(2 - first, id).cents()).isZero();
+        }
+        heal();
+        awaitBalances(100);
     }
 
     /** Delays the maps of a member that has rejoined, as a large amount of data would. */

@@ -33,7 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @Import({ Tills.Durable.class, Tills.InMemory.class, Tills.Merging.class, Tills.Parallel.class, Tills.Appending.class,
-        Tills.Ordinary.class, Tills.Running.class })
+        Tills.Ordinary.class, Tills.Running.class, Tills.Maximum.class })
 class Tills {
 
     static final Wallets.Probe probe = new Wallets.Probe();
@@ -68,7 +68,7 @@ class Tills {
     }
 
     static boolean isEntity(String type) {
-        return !type.equals("ordinary") && !type.equals("running");
+        return !Set.of("ordinary", "running", "maximum").contains(type);
     }
 
     record Cash(long cents) {
@@ -226,6 +226,15 @@ class Tills {
     static class Ordinary extends Drawer {
 
         Ordinary(ChildContext<Void> child) {
+            super(child);
+        }
+
+    }
+
+    @HubProcess(value = "maximum", durable = false)
+    static class Maximum extends Merging {
+
+        Maximum(ChildContext<Void> child) {
             super(child);
         }
 

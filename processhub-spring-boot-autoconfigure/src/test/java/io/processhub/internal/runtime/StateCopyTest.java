@@ -89,17 +89,29 @@ class StateCopyTest {
         StateCopy merged = merge(this.real, StateCopy.of(second, new Lineage(200, 0, 2, 77, false)));
         assertThat(merged.bytes()).containsExactly(42);
         assertThat(merged.startId()).isEqualTo(8);
-        assertThat(merge(this.real, StateCopy.of(second, new Lineage(200, 0, 2, 1, false))).bytes()).containsExactly(1);
+        assertThat(merge(this.real, StateCopy.of(second, new Lineage(200, 0, 2, 1, true))).bytes()).containsExactly(1);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = { true, false })
     void stateOfANewStartWinsOverAnInstanceThatMissedTheStop(boolean beganEmpty) {
         StateCopy stale = write(open(beganEmpty ? null : this.real, 2000, 150, 3, false), 1, 2);
-        StateCopy merged = merge(stale,
-                StateCopy.of(new StoredState(8, 900, 1, new byte[] { 7 }), new Lineage(200, 0, 2, 1, false)));
+        StateCopy merged = merge(stale, StateCopy.of(new StoredState(8, 900, 1, new byte[] { 7 }),
+                new Lineage(200, 0, 2, 1, false).startedAs(false, 180)));
         assertThat(merged.bytes()).containsExactly(7);
         assertThat(merged.epoch()).isGreaterThan(2000);
+        assertThat(merged.discarded()).isFalse();
+        assertThat(merge(merged, stale).bytes()).as("after a third side has merged").containsExactly(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = { 0, 50 })
+    void childThatBothSidesStartedKeepsTheEarlierState(long stoppedAt) {
+        StateCopy empty = StateCopy.of(new StoredState(8, 900, 0, null),
+                new Lineage(200, 0, 2, 1, false).startedAs(false, stoppedAt));
+        assertThat(merge(this.real, empty).bytes()).containsExactly(42);
+        StateCopy merged = merge(this.real, write(empty, 1, 2));
+        assertThat(merged.bytes()).containsExactly(42);
         assertThat(merged.discarded()).isTrue();
     }
 
@@ -129,7 +141,8 @@ class StateCopyTest {
     @ValueSource(booleans = { true, false })
     void onlyANewStartDiscardsTheStateOfAnotherStart(boolean resumed) {
         StateCopy opened = StateCopy.apply(
-                new StateCommand.Open(new StateClaim(KEY, 8, 900, new Lineage(200, 0, 2, 1, false, resumed))),
+                new StateCommand.Open(
+                        new StateClaim(KEY, 8, 900, new Lineage(200, 0, 2, 1, false).startedAs(resumed, 0))),
                 this.real);
         assertThat(opened.startId()).isEqualTo(8);
         assertThat(opened.hasContent()).isEqualTo(resumed);

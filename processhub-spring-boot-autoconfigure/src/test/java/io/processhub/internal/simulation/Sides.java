@@ -151,7 +151,7 @@ final class Sides {
         Side small = inOrder ? this.all.getLast() : this.all.getFirst();
         this.simulation.note("merge " + small.alive().stream().map(SimNode::name).toList());
         large.map().merge(small.map());
-        large.states().merge(small.states(), this.simulation.bug());
+        large.states().merge(small.states(), this.simulation.bug(), this.simulation.stateCheck()::hasEnded);
         this.simulation.stateCheck().clear();
         for (SimNode node : small.alive()) {
             node.joins(large, node.address() + "'");

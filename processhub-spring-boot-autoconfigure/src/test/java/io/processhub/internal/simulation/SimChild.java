@@ -57,6 +57,10 @@ final class SimChild {
         return this.start.resumed() || epoch() != startEpoch();
     }
 
+    long stoppedAt() {
+        return this.start.stoppedAt();
+    }
+
     long startId() {
         return this.start.startId();
     }

@@ -181,7 +181,8 @@ final class SimChildren {
             .states()
             .open(new StateClaim(child.key(), child.startId(), child.epoch(),
                     new Lineage(this.scheduler.now().toEpochMilli(), 0, this.node.name().hashCode(), 1,
-                            this.simulation.setup().isQuorate(), child.isResumed())));
+                            this.simulation.setup().isQuorate())
+                        .startedAs(child.isResumed(), child.stoppedAt())));
         child.writeWith(writer);
         return writer.count();
     }

@@ -114,7 +114,7 @@ final class SimMap {
         else {
             partition.rows.put(command.key(), next);
             if (next.isRemoved()) {
-                this.simulation.stateCheck().stopped(next.key());
+                this.simulation.stateCheck().stopped(next);
             }
             if (command instanceof RegistryCommand.Withdraw) {
                 this.simulation.client().removed(next.key());

@@ -5,7 +5,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import com.hazelcast.spi.merge.MergingValue;
 import io.processhub.ChildKey;
@@ -116,13 +118,16 @@ final class SimStates {
         this.entries.keySet().removeIf(here.negate().and(there));
     }
 
-    void merge(SimStates other, @Nullable Bug bug) {
+    /**
+     * Merge the entries of another side.
+     * @param ended whether a stop has ended a state
+     */
+    void merge(SimStates other, @Nullable Bug bug, BiPredicate<ChildKey, StateCopy> ended) {
         other.entries.forEach((key, theirs) -> this.entries.merge(key, theirs, (mine, _) -> {
             StateCopy merged = (bug == Bug.HIGHER_EPOCH_WINS_STATE) ? ((mine.epoch() >= theirs.epoch()) ? mine : theirs)
                     : ((StateEntry) new NewerStateMergePolicy().merge(merging(theirs), merging(mine))).copy();
-            StateCopy younger = (mine.lineage().origin() > theirs.lineage().origin()) ? mine : theirs;
-            boolean complete = (mine.startId() == theirs.startId()) ? includes(merged, mine) && includes(merged, theirs)
-                    : includes(merged, younger);
+            boolean complete = Stream.of(mine, theirs)
+                .allMatch((copy) -> includes(merged, copy) || ended.test(key, copy));
             if (bug == null && !merged.discarded() && !complete) {
                 throw new AssertionError(
                         "a merge discarded writes of " + key + " silently: " + mine + " and " + theirs);

@@ -4,6 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.internal.runtime.StateCopy;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class StateContinuityCheck {
 
     private final Map<ChildKey, Last> lastAcknowledged = new HashMap<>();
+
+    /** The times at which each child was stopped, by start ID. */
+    private final Map<ChildKey, Map<Long, Long>> stops = new HashMap<>();
 
     private long continued;
 
@@ -35,8 +40,20 @@ final class StateContinuityCheck {
      * Discard the state of a stopped child, because a retried earlier start begins
      * without state.
      */
-    void stopped(ChildKey key) {
-        this.lastAcknowledged.remove(key);
+    void stopped(ChildRecord tombstone) {
+        this.lastAcknowledged.remove(tombstone.key());
+        this.stops.computeIfAbsent(tombstone.key(), (_) -> new HashMap<>())
+            .merge(tombstone.startId(), tombstone.removedAt(), Math::max);
+    }
+
+    /**
+     * Return whether a state belongs to a start that was stopped, or began before a stop.
+     */
+    boolean hasEnded(ChildKey key, StateCopy state) {
+        return this.stops.getOrDefault(key, Map.of())
+            .entrySet()
+            .stream()
+            .anyMatch((stop) -> stop.getKey() == state.startId() || stop.getValue() >= state.lineage().origin());
     }
 
     /** Check the initial state of a child that has started. */
