@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.processhub.internal.durability.Dialect;
+import io.processhub.internal.durability.H2ExclusiveScript;
 import io.processhub.internal.durability.SchemaCheck;
 
 import org.springframework.core.io.ByteArrayResource;
@@ -20,6 +21,8 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.dao.PermissionDeniedDataAccessException;
 import org.springframework.jdbc.BadSqlGrammarException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.DatabasePopulator;
+import org.springframework.jdbc.datasource.init.DatabasePopulatorUtils;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.jdbc.datasource.init.ScriptException;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -141,11 +144,14 @@ public record DurableTables(String prefix) {
      */
     public void createForTransactions(DataSource database) {
         createForEntities(database);
-        create(database, Dialect.of(database).transactionScript(), transactionObjects());
-    }
-
-    private List<String> transactionObjects() {
-        return List.of("(select written_at from " + entityTable() + ") migrated");
+        Dialect dialect = Dialect.of(database);
+        String lastColumn = "(select written_at from " + entityTable() + ") migrated";
+        if (dialect == Dialect.H2 && isMissingFrom(database, List.of(lastColumn))) {
+            DatabasePopulatorUtils.execute(new H2ExclusiveScript(populator(dialect.transactionScript())), database);
+        }
+        else {
+            create(database, dialect.transactionScript(), List.of(lastColumn, this.prefix + "MESSAGE"));
+        }
     }
 
     /**
@@ -172,10 +178,9 @@ public record DurableTables(String prefix) {
                 && (!tables.contains(entityTable()) || SchemaCheck.hasAlarmIndex(database, entityTable()))) {
             return;
         }
-        byte[] script = script(name).getBytes(StandardCharsets.UTF_8);
         for (int attempt = 1;; attempt++) {
             try {
-                new ResourceDatabasePopulator(new ByteArrayResource(script)).execute(database);
+                DatabasePopulatorUtils.execute(populator(name), database);
                 return;
             }
             catch (ScriptException ex) {
@@ -189,6 +194,10 @@ public record DurableTables(String prefix) {
                 }
             }
         }
+    }
+
+    private DatabasePopulator populator(String name) {
+        return new ResourceDatabasePopulator(new ByteArrayResource(script(name).getBytes(StandardCharsets.UTF_8)));
     }
 
     private String script(String name) {

@@ -5,6 +5,8 @@ create table if not exists PROCESSHUB_ENTITY (
     version bigint not null,
     content binary large object,
     alarm_at bigint,
+    last_error varchar,
+    written_at bigint,
     primary key (hub_id, child_key)
 );
 

@@ -41,6 +41,7 @@ create index if not exists PROCESSHUB_MESSAGE_INBOX on PROCESSHUB_MESSAGE (inbox
 create index if not exists PROCESSHUB_MESSAGE_RETRY on PROCESSHUB_MESSAGE (retry_inbox, retry_at);
 create index if not exists PROCESSHUB_MESSAGE_POLL on PROCESSHUB_MESSAGE (poll_queue, poll_at);
 
--- Running members begin to use the new tables when the last column exists.
+-- Only the table of an earlier version lacks these columns. H2 copies a table to add a column, and loses the writes made
+-- in the meantime. Stop all members before you run this script manually on such a table.
 alter table PROCESSHUB_ENTITY add column if not exists last_error varchar;
 alter table PROCESSHUB_ENTITY add column if not exists written_at bigint;

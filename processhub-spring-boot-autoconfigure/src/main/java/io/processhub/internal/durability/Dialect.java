@@ -29,7 +29,7 @@ public enum Dialect {
             when matched and ${newer} then update set ${updates}
             when not matched then insert (${columns}) values (${columns-of-s})"""),
 
-    /** PostgreSQL 9.6 or later, and databases that report that product name. */
+    /** PostgreSQL 12 or later, and databases that report that product name. */
     POSTGRESQL("PostgreSQL", "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)", """
             insert into ${table} as t (${columns}) values ${rows}
             on conflict (${keys}) do update set ${updates} where ${newer}"""),

@@ -124,7 +124,10 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 .isEmpty();
         }
         try {
-            return session.query(new Sql("select written_at from " + this.entityTable + " where 1 = 0"), (_) -> true)
+            // In H2, a new entity table has the column before the other tables exist.
+            return session
+                .query(new Sql("select written_at from " + String.join(", ", this.tables) + " where 1 = 0"),
+                        (_) -> true)
                 .isEmpty();
         }
         catch (SQLSyntaxErrorException ex) {

@@ -3,11 +3,13 @@ package io.processhub.internal.durability;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.UUID;
 
 import javax.sql.DataSource;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.durability.DurableTables;
-import io.processhub.support.H2Databases;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import stored.Stored;
@@ -17,7 +19,16 @@ import static org.awaitility.Awaitility.await;
 
 class H2TransactionMigrationClusterTest extends TransactionMigrationContract {
 
-    private final DataSource database = H2Databases.inMemory();
+    /**
+     * Unlike H2's own pool, this one waits while the database rejects new connections.
+     */
+    @AutoClose
+    private final HikariDataSource database = new HikariDataSource();
+
+    H2TransactionMigrationClusterTest() {
+        this.database.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        this.database.setUsername("sa");
+    }
 
     @Override
     DataSource database() {

@@ -1,10 +1,14 @@
 package io.processhub.internal.durability;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -20,6 +24,7 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import stored.Stored;
@@ -27,14 +32,17 @@ import stored.Stored.CounterApi;
 import stored.Stored.WalletApi;
 
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.core.io.ByteArrayResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.jdbc.datasource.init.DatabasePopulator;
+import org.springframework.jdbc.datasource.init.DatabasePopulatorUtils;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -78,6 +86,52 @@ abstract class TransactionMigrationContract {
             assertThat(hub.client(CounterApi.class, "held").next()).isEqualTo(this.rounds + 3);
             assertKeysAreHonored(hub);
         });
+    }
+
+    @RepeatedTest(5)
+    void membersCreateTheTablesTogether() {
+        dropTables();
+        createTablesConcurrently();
+        assertThat(new JdbcTemplate(database()).queryForList(
+                "select written_at, reply, poll_at from PROCESSHUB_ENTITY, PROCESSHUB_KEY, PROCESSHUB_MESSAGE"))
+            .isEmpty();
+    }
+
+    @RepeatedTest(5)
+    void membersMigrateTogetherWithoutLosingConcurrentWrites() {
+        installRelease(DurableTables.PREFIX);
+        JdbcTemplate jdbc = new JdbcTemplate(database());
+        AtomicInteger rows = new AtomicInteger(jdbc.queryForList("select 1 from PROCESSHUB_ENTITY").size());
+        AtomicBoolean migrated = new AtomicBoolean();
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(database()));
+            while (!migrated.get()) {
+                Throwable failure = catchThrowable(() -> transaction.executeWithoutResult((_) -> jdbc.update(
+                        "insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version) values ('stored', ?, 1, 1)",
+                        UUID.randomUUID().toString())));
+                rows.addAndGet((failure == null) ? 1 : 0);
+                LockSupport.parkNanos(200_000);
+            }
+        }, Thread.ofPlatform()::start);
+        try {
+            await().until(() -> rows.get() > 20);
+            createTablesConcurrently();
+        }
+        finally {
+            migrated.set(true);
+            writer.join();
+        }
+        assertThat(
+                jdbc.queryForObject("select count(*) from PROCESSHUB_ENTITY where written_at is null", Integer.class))
+            .isEqualTo(rows.get());
+    }
+
+    private void createTablesConcurrently() {
+        DurableTables tables = new DurableTables(this.prefix);
+        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> {
+            tables.create(database());
+            tables.createForTransactions(database());
+        }, Thread.ofPlatform()::start)).limit(4).toArray(CompletableFuture[]::new)).join();
     }
 
     /** Start a member with one style of types, and check its data before the action. */
@@ -132,10 +186,10 @@ abstract class TransactionMigrationContract {
 
     /** Run the whole script; {@link DurableTables} would skip it the second time. */
     void migrate() {
-        String script = ReflectionTestUtils.invokeMethod(new DurableTables(this.prefix), "script",
-                Dialect.of(database()).transactionScript());
-        new ResourceDatabasePopulator(new ByteArrayResource(script.getBytes(StandardCharsets.UTF_8)))
-            .execute(database());
+        Dialect dialect = Dialect.of(database());
+        DatabasePopulator script = ReflectionTestUtils.invokeMethod(new DurableTables(this.prefix), "populator",
+                dialect.transactionScript());
+        DatabasePopulatorUtils.execute((dialect == Dialect.H2) ? new H2ExclusiveScript(script) : script, database());
     }
 
     /**
@@ -156,8 +210,8 @@ abstract class TransactionMigrationContract {
         new DurableTables(tablePrefix).createForEntities(database());
         for (String table : List.of("CHILD", "STATE", "ENTITY")) {
             dump.queryForList("select * from PROCESSHUB_" + table)
-                .forEach((row) -> jdbc.update(
-                        "insert into " + tablePrefix + table + " values (?" + ", ?".repeat(row.size() - 1) + ")",
+                .forEach((row) -> jdbc.update("insert into " + tablePrefix + table + " ("
+                        + String.join(", ", row.keySet()) + ") values (?" + ", ?".repeat(row.size() - 1) + ")",
                         row.values().toArray()));
         }
     }
