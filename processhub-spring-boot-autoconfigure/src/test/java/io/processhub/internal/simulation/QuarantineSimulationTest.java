@@ -89,6 +89,10 @@ class QuarantineSimulationTest {
             SimNode joining = cluster.simulation.join();
             // Otherwise the culprit might move there before the second crash.
             joining.cordon(true);
+            // Unlike the real network, the simulated one can deliver the first hello
+            // last.
+            cluster.simulation.run(Duration.ofMillis(100));
+            joining.cordon(true);
             cluster.pass(5).simulation.kill(taker);
             joining.cordon(false);
             cluster.pass(1).runCulprit(2_000, 10, false);
@@ -295,7 +299,9 @@ class QuarantineSimulationTest {
         }
 
         void assertContained(int expectedCrashes) {
-            assertThat(this.crashes).as("members crashed by the culprit").isEqualTo(expectedCrashes);
+            assertThat(this.crashes)
+                .as(() -> "members crashed by the culprit:\n" + String.join("\n", this.simulation.trace()))
+                .isEqualTo(expectedCrashes);
             assertThat(active()).containsExactlyInAnyOrderElementsOf(HEALTHY.stream().map(ChildSpec::key).toList());
             assertThat(claim(CULPRIT.key())).matches(QuarantineMark::isQuarantined);
         }

@@ -35,6 +35,8 @@ final class Settling {
      */
     private static final Duration CALM = Duration.ofSeconds(10);
 
+    private static final int MAX_TRIAL_MINUTES = 5;
+
     private final Simulation simulation;
 
     private final Scheduler scheduler;
@@ -192,6 +194,14 @@ final class Settling {
         return found;
     }
 
+    private boolean hasSuspects() {
+        return this.simulation.alive()
+            .stream()
+            .flatMap((node) -> node.view().list(node.id(), "", Integer.MAX_VALUE).stream())
+            .flatMap((row) -> row.claims().stream())
+            .anyMatch((claim) -> QuarantineMark.of(claim.error()) != null);
+    }
+
     private boolean hasConverged() {
         try {
             this.audit.compareAll();
@@ -210,6 +220,10 @@ final class Settling {
         this.simulation.arbiter().calm();
         this.simulation.run(QUIET);
         if (releaseQuarantined()) {
+            this.simulation.run(QUIET);
+        }
+        // Suspected children have their trials one after another.
+        for (int i = 0; i < MAX_TRIAL_MINUTES && hasSuspects(); i++) {
             this.simulation.run(QUIET);
         }
         if (this.setup.isArbitrated()) {
