@@ -118,6 +118,10 @@ final class LocalChild {
         return this.spec.key();
     }
 
+    long startId() {
+        return this.startId;
+    }
+
     ChildSpec spec() {
         return this.spec;
     }

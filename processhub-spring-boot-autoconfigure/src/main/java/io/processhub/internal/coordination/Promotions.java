@@ -134,7 +134,8 @@ final class Promotions {
             }
             return true;
         }
-        if (child.role() == Role.ACTIVE || child.phase() != ChildPhase.RUNNING || claim.epoch() < child.epoch()) {
+        if (child.role() == Role.ACTIVE || child.phase() != ChildPhase.RUNNING || claim.epoch() < child.epoch()
+                || row.startId() != child.startId()) {
             return false;
         }
         if (Quarantine.markOf(claim) != null) {

@@ -102,6 +102,20 @@ public final class MapCalls {
     public void add(RegistryCommand command) {
         this.busy.add(command.key());
         this.next.put(command.key(), command);
+        if (command instanceof RegistryCommand.Create create) {
+            rememberStop(create);
+        }
+    }
+
+    /**
+     * Remember the stop that precedes a creation. The response may be lost, or arrive
+     * after the new record has replaced the tombstone.
+     */
+    private void rememberStop(RegistryCommand.Create create) {
+        ChildRecord known = this.view.get(create.key());
+        if (known != null && known.isSettled() && !ChildTraits.of(known.key()).stateOutlivesRecord()) {
+            this.taken.put(known.key(), new Taken(create.apply(known).epoch(), true, known.removedAt()));
+        }
     }
 
     /**
@@ -170,8 +184,9 @@ public final class MapCalls {
                 && (command instanceof RegistryCommand.Create || command instanceof RegistryCommand.Take)) {
             boolean created = command instanceof RegistryCommand.Create create && create.startId() == row.startId()
                     && !ChildTraits.of(row.key()).stateOutlivesRecord();
+            Taken expected = this.taken.get(command.key());
             this.taken.put(command.key(),
-                    new Taken(own.epoch(), created, (created && known != null) ? known.removedAt() : 0));
+                    new Taken(own.epoch(), created, (created && expected != null) ? expected.stoppedAt() : 0));
         }
         if (row != null) {
             if (this.updates.apply(row)) {

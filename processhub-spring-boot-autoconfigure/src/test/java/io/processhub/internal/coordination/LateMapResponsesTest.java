@@ -30,6 +30,8 @@ import io.processhub.redundancy.Singularity;
 import io.processhub.restart.ExitReason;
 import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -97,6 +99,25 @@ class LateMapResponsesTest {
         on(new CoordinatorInput.NodesChanged("n1", List.of("n1", "n2")));
         on(new CoordinatorInput.Received(new Message.Hello(this.other, true, false, false, false)));
         later(Duration.ofSeconds(2));
+    }
+
+    /** A child that counts as resumed would inherit a state that the stop left behind. */
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void startAfterAStopIsNewIfItsRecordArrivesBeforeTheResponse(boolean responseLost) {
+        meet();
+        ChildRecord tombstone = row(5, 3, List.of(), this.now.toEpochMilli());
+        on(new CoordinatorInput.Received(new Message.Records(List.of(tombstone))));
+        Effect.CallMap create = call(on(new CoordinatorInput.Received(
+                new Message.StartChildren("n2", 2, List.of(tombstone.spec()), 9, false, false))));
+        ChildRecord created = requireNonNull(create.commands().getFirst().apply(tombstone));
+        on(new CoordinatorInput.Received(new Message.Records(List.of(created))));
+        on(responseLost ? new CoordinatorInput.MapFailed(create.call(), "timeout")
+                : new CoordinatorInput.MapResponse(create.call(), List.of(created)));
+        later(Duration.ofSeconds(2));
+        assertThat(this.effects).filteredOn(Effect.StartChild.class::isInstance)
+            .containsExactly(new Effect.StartChild(created.spec(), created.claims().getFirst(), 2, false,
+                    tombstone.removedAt()));
     }
 
     /**

@@ -49,6 +49,15 @@ class StandbyTest {
     }
 
     @Test
+    void standbyThatMissedAStopIsReplacedInsteadOfPromoted() {
+        standBy();
+        this.one.receiveRecord(new ChildRecord(SPEC, 20, 9, List.of(claim(A, 20, Role.ACTIVE)), 8, 0));
+        assertThat(this.one.take(Effect.ChangeClaim.class)).isEmpty();
+        assertThat(this.one.endStopped()).hasSize(1);
+        assertThat(this.one.take(Effect.StartChild.class)).extracting(Effect.StartChild::startId).containsExactly(8L);
+    }
+
+    @Test
     void standbyStaysPassiveWhileTheActiveReplicaRuns() {
         standBy();
         this.one.tickAfter(Duration.ofMinutes(1));
