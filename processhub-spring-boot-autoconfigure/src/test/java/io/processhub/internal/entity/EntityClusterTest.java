@@ -1,5 +1,9 @@
 package io.processhub.internal.entity;
 
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +27,7 @@ import io.processhub.internal.entity.Wallets.PotApi;
 import io.processhub.internal.entity.Wallets.Probe;
 import io.processhub.internal.entity.Wallets.WalletApi;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.awaitility.core.ConditionFactory;
@@ -366,6 +371,23 @@ class EntityClusterTest {
             this.jdbc.execute("alter table AWAY rename to PROCESSHUB_ENTITY");
         }
         assertThat(wallet.balance()).isEqualTo(5);
+    }
+
+    @Tag("extended")
+    @Test
+    void nextCallDoesNotRunWhileASaveIsUncommitted() throws SQLException {
+        Money wallet = entity("wallet");
+        wallet.deposit(5);
+        try (Connection blocker = DriverManager.getConnection(this.url, "sa", "");
+                Statement sql = blocker.createStatement()) {
+            blocker.setAutoCommit(false);
+            sql.execute("update PROCESSHUB_ENTITY set epoch = epoch where child_key = '" + childId("wallet") + "'");
+            assertThat(CompletableFuture.anyOf(async(() -> wallet.deposit(1)), async(() -> wallet.deposit(1))))
+                .failsWithin(TestApplications.LONG)
+                .withThrowableThat()
+                .withMessageContaining("not confirmed");
+            assertThat(this.probe.count(event("deposit", "wallet"))).isEqualTo(2);
+        }
     }
 
     @Test
