@@ -107,6 +107,7 @@ public class JvmCluster implements AutoCloseable {
             settings.add("processhub.partition-tolerance.strategy=majority-quorum");
             settings.add("processhub.partition-tolerance.majority-quorum.initial-cluster-size=3");
         }
+        this.properties.forEach((own) -> settings.removeIf((preset) -> own.startsWith(preset.split("=", 2)[0] + "=")));
         settings.addAll(this.properties);
         return TestJvm
             .withClassPath(this.main, options, this.classPath,

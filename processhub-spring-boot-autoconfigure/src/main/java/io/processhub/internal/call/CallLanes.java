@@ -112,7 +112,11 @@ final class CallLanes implements CallReplies {
      * Send the first attempt for a passivated entity to its owner. If that returns the
      * calls, they wait here for a start request.
      */
-    private CallRoutes.Route route(ChildKey key, CallLane lane) {
+    private CallRoutes.Route route(ChildKey key, CallLane lane, long now) {
+        if (this.routes.rejoining().test(now)) {
+            return new CallRoutes.Route.Held(
+                    "this member's process was paused, and it has not rejoined the cluster yet");
+        }
         CallRoutes.Route route = this.routes.find(key, lane.hint());
         MemberId owner = (route instanceof CallRoutes.Route.Unknown && !lane.isRedirected())
                 ? this.routes.activatingMember().apply(key) : null;
@@ -120,7 +124,7 @@ final class CallLanes implements CallReplies {
     }
 
     private void step(ChildKey key, CallLane lane, long now) {
-        switch (route(key, lane)) {
+        switch (route(key, lane, now)) {
             case CallRoutes.Route.To to -> {
                 this.registryLookups.remove(key);
                 CallLane.Batch batch = lane.begin(to.member(), now);

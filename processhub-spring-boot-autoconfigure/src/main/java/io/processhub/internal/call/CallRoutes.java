@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
@@ -26,11 +27,13 @@ import org.jspecify.annotations.Nullable;
  * might not contain it yet
  * @param activatingMember returns the other member that activates an entity when it
  * receives a call, or {@code null} if this member has to send a start request
+ * @param rejoining tests whether the view may be outdated after a pause of this member,
+ * given {@link System#nanoTime()}
  */
 public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>> members, BooleanSupplier quorum,
         Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry,
         Function<ChildKey, CompletionStage<@Nullable Claim>> activator,
-        Function<ChildKey, @Nullable MemberId> activatingMember) {
+        Function<ChildKey, @Nullable MemberId> activatingMember, LongPredicate rejoining) {
 
     /** The result of routing a call. */
     sealed interface Route {

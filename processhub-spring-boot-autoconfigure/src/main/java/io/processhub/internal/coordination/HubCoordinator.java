@@ -194,6 +194,14 @@ public final class HubCoordinator {
     }
 
     /**
+     * Return whether this member may be outdated after a pause. May be called from any
+     * thread.
+     */
+    public boolean isRejoining() {
+        return this.member.rejoining().isPending();
+    }
+
+    /**
      * Return the load that a member last reported, from 0 to 1, or 0 if it has reported
      * none. May be called from any thread.
      */
@@ -264,6 +272,7 @@ public final class HubCoordinator {
             case CoordinatorInput.ArbiterResponse ruled -> this.parts.quorum.receive(ruled);
             case CoordinatorInput.Tick _ -> {
             }
+            case CoordinatorInput.Resumed _ -> this.handshake.resumed();
             case CoordinatorInput.Lost _ -> lost();
             case CoordinatorInput.Load load -> this.parts.scoreboard.publish(load.load());
             case CoordinatorInput.Drain drain -> {

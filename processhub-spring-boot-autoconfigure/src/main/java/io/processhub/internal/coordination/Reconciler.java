@@ -1,6 +1,8 @@
 package io.processhub.internal.coordination;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -61,6 +63,9 @@ final class Reconciler {
 
     private final PausedChildren paused;
 
+    /** The children to check when this member has rejoined after a pause. */
+    private final Set<ChildKey> postponed = new LinkedHashSet<>();
+
     Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum, Roles roles,
             Restarts restarts, LateStarts lateStarts, StartRequests starts, StartRequestHandler startHandler,
             StopRequests stops, MoveRequests moveRequests, Migration migration, Claims claims, Promotions promotions,
@@ -92,10 +97,17 @@ final class Reconciler {
      * @return whether more children are queued
      */
     boolean round() {
+        if (this.member.rejoining().tryEnd(this.member.now())) {
+            this.member.work().soon(this.postponed);
+            this.postponed.clear();
+        }
         List<ChildKey> keys = this.member.work().take(Outbox.BATCH);
         keys.forEach(this.starts::recordChanged);
         if (this.quorum.status().isMissing()) {
             keys.forEach(this::suspend);
+        }
+        else if (this.member.rejoining().isPending()) {
+            keys.forEach(this::postpone);
         }
         else {
             keys.forEach(this::reconcile);
@@ -142,10 +154,29 @@ final class Reconciler {
         }
     }
 
+    /** Decide nothing yet, but end a child that another member has taken over. */
+    private void postpone(ChildKey key) {
+        this.postponed.add(key);
+        ChildRecord row = this.registry.view().get(key);
+        LocalChild child = this.children.get(key);
+        if (row != null && child != null && row.claimOf(this.member.self()) == null && child.isRunningOrFreezing()) {
+            lostClaim(row, child, null);
+        }
+    }
+
+    /** Correct a record that has undone a stop, and return whether that was needed. */
+    private boolean repeatStop(@Nullable ChildRecord row) {
+        RegistryCommand command = (row != null) ? this.registry.stoppedStarts().correction(row) : null;
+        if (command != null) {
+            this.registry.calls().add(command);
+        }
+        return command != null;
+    }
+
     private void reconcile(ChildKey key) {
         ChildRecord row = this.registry.view().get(key);
         this.moveRequests.reconcile(key, row);
-        if (this.registry.calls().isBusy(key) || this.registry.calls().writeDeferred(key)
+        if (this.registry.calls().isBusy(key) || this.registry.calls().writeDeferred(key) || repeatStop(row)
                 || this.stops.reconcile(key, row) || this.lateStarts.reconcile(key, row)
                 || this.startHandler.reconcile(key, row) || this.registry.updateRequests().reconcile(key)
                 || this.pauses.reconcile(key, row)) {

@@ -29,9 +29,8 @@ public record H2ExclusiveScript(DatabasePopulator script) implements DatabasePop
         try (Statement statement = connection.createStatement()) {
             while (!tryPopulate(connection, statement)) {
                 if (System.nanoTime() - deadline > 0) {
-                    throw new SQLTimeoutException(
-                            "H2 can alter a table safely only while no other transaction is open, and that did not happen within "
-                                    + TIMEOUT.toSeconds() + " s");
+                    throw new SQLTimeoutException("Timed out after " + TIMEOUT.toSeconds()
+                            + " s waiting for the open transactions in H2 to end. Stop all members and run transaction-h2.sql.");
                 }
                 Thread.sleep(PAUSE);
             }

@@ -6,6 +6,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
@@ -13,7 +14,6 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -55,7 +55,10 @@ final class HubLoop {
 
     private final LoopLag lag = new LoopLag(System.nanoTime());
 
-    private @Nullable Instant awokeAt;
+    private volatile long awokeAt = System.nanoTime();
+
+    /** Whether a pause was detected and the coordinator has not processed it yet. */
+    private volatile boolean resuming;
 
     /**
      * The number of {@link #checkBlocked} calls during the current or most recent
@@ -103,6 +106,7 @@ final class HubLoop {
     }
 
     private void run() {
+        this.awokeAt = System.nanoTime();
         Runnable look = this::checkBlocked;
         VirtualThreadSchedulerTuner.INSTANCE.add(look);
         try {
@@ -150,6 +154,7 @@ final class HubLoop {
         }
         finally {
             this.deciding = false;
+            this.resuming = false;
             this.lag.end(System.nanoTime());
         }
     }
@@ -159,21 +164,29 @@ final class HubLoop {
         Instant latest = now.plus(MAX_WAIT);
         Instant due = this.coordinator.nextTick().isBefore(latest) ? this.coordinator.nextTick() : latest;
         List<CoordinatorInput> signals = this.queue.take(Math.max(0, Duration.between(now, due).toNanos()));
-        logPause(this.clock.instant());
+        long before = this.awokeAt;
+        long awake = System.nanoTime();
+        this.resuming = isOverdue(awake);
+        this.awokeAt = awake;
+        if (this.resuming) {
+            log.warn("Hub {}: This member did not run for {} s: its process was paused or starved of CPU time",
+                    this.hubId, Duration.ofNanos(awake - before).toSeconds());
+            return Stream.concat(Stream.of(new CoordinatorInput.Resumed()), signals.stream()).toList();
+        }
         return signals.isEmpty() ? List.of(new CoordinatorInput.Tick()) : signals;
     }
 
+    /** Return whether the JVM was paused while the loop was working or waiting. */
+    private boolean isOverdue(long now) {
+        return now - this.awokeAt > LONG_PAUSE.toNanos() && this.watchdogChecks.get() < BLOCKED_CHECKS / 2;
+    }
+
     /**
-     * Log a warning if the JVM was paused, whether the loop was working or waiting at the
-     * time.
+     * Return whether this member may be outdated after a pause, even if the calling
+     * thread has resumed before the loop.
      */
-    private void logPause(Instant now) {
-        Instant before = this.awokeAt;
-        this.awokeAt = now;
-        if (before != null && before.plus(LONG_PAUSE).isBefore(now) && this.watchdogChecks.get() < BLOCKED_CHECKS / 2) {
-            log.warn("Hub {}: This member did not run for {} s: its process was paused or starved of CPU time",
-                    this.hubId, Duration.between(before, now).toSeconds());
-        }
+    boolean isRejoining(long now) {
+        return this.running && (isOverdue(now) || this.resuming || this.coordinator.isRejoining());
     }
 
 }

@@ -226,7 +226,7 @@ final class HubRun {
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
         this.calls = new HubCalls(this.hubId,
                 new CallRoutes(self.id(), this.view, this.coordinator::members, () -> this.coordinator.quorum().held(),
-                        this::read, this.entities::activate, this::activatingMember),
+                        this::read, this.entities::activate, this::activatingMember, this::isRejoining),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
         this.delivery = new MessageDelivery(self.id(), states, types.json(), this.calls, (key) -> mailbox(key, false));
@@ -244,7 +244,7 @@ final class HubRun {
                         this.calls::merge, this::onChildInput, listener, strategies, leaving,
                         new ExecutionMonitor(execution), this.childTimers, this::isUpgraded, this.delivery::deliver),
                 this::isClaimed);
-        this.maintenance = new StateMaintenance(this.threads, checkpoints, types);
+        this.maintenance = new StateMaintenance(this.threads, checkpoints, types, cluster::isMerging);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
@@ -279,9 +279,14 @@ final class HubRun {
         }
     }
 
+    private boolean isRejoining(long now) {
+        return this.loop.isRejoining(now);
+    }
+
     /** Return whether this member may activate entities and start schedules. */
     private boolean isReady() {
-        return isUpgraded() && this.gate.isOpen() && this.coordinator.quorum().held();
+        return isUpgraded() && this.gate.isOpen() && this.coordinator.quorum().held()
+                && !isRejoining(System.nanoTime());
     }
 
     /**

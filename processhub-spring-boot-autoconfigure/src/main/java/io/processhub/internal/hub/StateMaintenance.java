@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import io.processhub.ChildKey;
 import io.processhub.StateLostEvent;
@@ -42,6 +43,9 @@ final class StateMaintenance implements Runnable {
 
     private final boolean entitiesInMemory;
 
+    /** Whether the maps are being merged, so that states only seem to be missing. */
+    private final BooleanSupplier merging;
+
     private final Set<String> introduced = ConcurrentHashMap.newKeySet();
 
     private final Set<ChildKey> failed = ConcurrentHashMap.newKeySet();
@@ -57,7 +61,8 @@ final class StateMaintenance implements Runnable {
     private volatile Runnable unsubscribe = () -> {
     };
 
-    StateMaintenance(ChildThreads children, Checkpoints checkpoints, ChildTypes types) {
+    StateMaintenance(ChildThreads children, Checkpoints checkpoints, ChildTypes types, BooleanSupplier merging) {
+        this.merging = merging;
         this.children = children;
         this.checkpoints = checkpoints;
         this.entitiesInMemory = types.entityTypes(Object.class)
@@ -95,7 +100,7 @@ final class StateMaintenance implements Runnable {
     /** Start a comparison if one is due. Never blocks. */
     @Override
     public void run() {
-        if ((this.due.get() || !this.failed.isEmpty()) && !this.busy.getAndSet(true)) {
+        if ((this.due.get() || !this.failed.isEmpty()) && !this.merging.getAsBoolean() && !this.busy.getAndSet(true)) {
             Threads.virtual("processhub-verify").start(() -> {
                 try {
                     verify();

@@ -261,6 +261,10 @@ public sealed interface CoordinatorInput {
             @Nullable String failure) implements CoordinatorInput {
     }
 
+    /** The process was paused for so long that the cluster may have removed it. */
+    record Resumed() implements CoordinatorInput {
+    }
+
     /** Time has passed. Lets the coordinator run due timers and deferred work. */
     record Tick() implements CoordinatorInput {
     }

@@ -28,6 +28,9 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
     /** A stop that the hub decided on by itself. */
     public static final Ending BY_HUB = stoppedBy("hub");
 
+    /** Precedes the name of a child source that has stopped a child. */
+    public static final String SOURCE_PREFIX = "source ";
+
     /** The entry's value consists of three lines: outcome, member and detail. */
     static final String METADATA = "processhub.ended";
 
@@ -39,6 +42,14 @@ public record Ending(ChildEnding.Outcome outcome, String detail) {
 
     public static Ending failed(String error) {
         return new Ending(ChildEnding.Outcome.FAILED, error);
+    }
+
+    /**
+     * Return whether the hub or a child source decided on this stop. Their decisions
+     * depend on which members they can see.
+     */
+    public boolean isAutomatic() {
+        return equals(BY_HUB) || this.detail.startsWith(SOURCE_PREFIX);
     }
 
     public static Ending stoppedBy(String requester) {

@@ -20,6 +20,8 @@ public final class LocalMember {
 
     private final MembershipView membership;
 
+    private final Rejoining rejoining;
+
     private final Timers timers = new Timers();
 
     private final Outbox outbox = new Outbox();
@@ -37,11 +39,16 @@ public final class LocalMember {
      */
     public LocalMember(Member self, long firstSequence) {
         this.membership = new MembershipView(self);
+        this.rejoining = new Rejoining(this.membership, this::warn);
         this.sequence = firstSequence;
     }
 
     public MemberId self() {
         return this.membership.self().id();
+    }
+
+    public Rejoining rejoining() {
+        return this.rejoining;
     }
 
     public MembershipView membership() {

@@ -73,6 +73,21 @@ public final class MembershipHandshake {
         }
     }
 
+    /** Find out whether this member is still in the cluster after a long pause. */
+    public void resumed() {
+        if (!this.voting.isRequired()) {
+            this.member.rejoining().begin(this.member.now());
+            helloWhileRejoining();
+        }
+    }
+
+    private void helloWhileRejoining() {
+        if (this.member.rejoining().isPending()) {
+            this.member.later(this.retryDelay.dividedBy(4), this::helloWhileRejoining);
+            this.member.membership().otherNodes().forEach((node) -> hello(node, false));
+        }
+    }
+
     private void hello(String node, boolean answer) {
         this.member.send(node,
                 new Message.Hello(this.member.membership().self(), answer, this.voting.knowsVoterSetExists(),
@@ -88,6 +103,7 @@ public final class MembershipHandshake {
             this.registry.firstSync().merged();
         }
         boolean renamed = !formerNode.equals(signal.self());
+        this.member.rejoining().nodesChanged(renamed);
         this.member.membership()
             .otherNodes()
             .stream()
@@ -109,6 +125,7 @@ public final class MembershipHandshake {
         if (hello.knowsVoters()) {
             this.voting.markVoterSetExists();
         }
+        this.member.rejoining().receive(hello, this.member.now());
         this.registry.retention().onHello(hello);
         this.registry.firstSync().onHello(hello);
         if (!hello.reply()) {

@@ -48,7 +48,8 @@ public final class Registry {
         this.view = view;
         SynchronizationCalls strategy = new SynchronizationCalls(synchronization,
                 new StrategyGuard("synchronization", member.outbox()), retryDelay);
-        this.updates = new RegistryUpdates(member, view, wanted, new MigrationLogger(member), new HashMap<>());
+        this.updates = new RegistryUpdates(member, view, wanted, new MigrationLogger(member), new HashMap<>(),
+                new StoppedStarts(quorum.voting()::isRequired));
         this.calls = new MapCalls(member, this.updates, quorum);
         this.retention = new TombstoneRetention(member, view, tombstoneRetention);
         this.firstSync = new FirstSync(member, view, strategy, retryDelay);
@@ -84,6 +85,10 @@ public final class Registry {
 
     public RegistryView view() {
         return this.view;
+    }
+
+    public StoppedStarts stoppedStarts() {
+        return this.updates.stoppedStarts();
     }
 
     public MapCalls calls() {

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param wanted tests whether an event type has a subscriber
  * @param migrationLogger logs the children that move to this member
  * @param lastActive for each child without an active claim, the last record that had one
+ * @param stoppedStarts remembers the stops that the view no longer shows
  */
 record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? extends ProcessHubEvent>> wanted,
-        MigrationLogger migrationLogger, Map<ChildKey, ChildRecord> lastActive) {
+        MigrationLogger migrationLogger, Map<ChildKey, ChildRecord> lastActive, StoppedStarts stoppedStarts) {
 
     /**
      * Store a record in this member's copy of the registry if it is newer than the stored
@@ -35,6 +36,9 @@ record RegistryUpdates(LocalMember member, RegistryView view, Predicate<Class<? 
         boolean newer = this.view.apply(row);
         if (newer) {
             this.member.work().soon(row.key());
+            if (old != null) {
+                this.stoppedStarts.replaced(old, row);
+            }
             publishEvents(old, row);
         }
         return newer;

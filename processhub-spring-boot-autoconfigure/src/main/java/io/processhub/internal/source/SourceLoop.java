@@ -32,6 +32,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StartOptions;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
@@ -410,7 +411,8 @@ final class SourceLoop {
 
     private int stop(List<ChildKey> keys, List<ChildError> errors) throws InterruptedException {
         return inBatches(keys.stream().map(ChildKey::value).toList(),
-                (ids) -> Requester.runAs("source " + this.name, () -> this.operations.stopAll(ids)), (result) -> {
+                (ids) -> Requester.runAs(Ending.SOURCE_PREFIX + this.name, () -> this.operations.stopAll(ids)),
+                (result) -> {
                     result.errors()
                         .stream()
                         .filter((error) -> !(error instanceof ChildError.NotFound))

@@ -64,9 +64,12 @@ class CallLanesTest {
     /** The results of successive registry lookups. */
     private final Queue<CompletableFuture<@Nullable ChildRecord>> registry = new ArrayDeque<>();
 
-    private final CallLanes lanes = new CallLanes(new CallRoutes(SELF, this.view, () -> this.members, () -> this.quorum,
-            (key) -> this.registry.remove(), (key) -> new CompletableFuture<>(), (_) -> null), this.sent::add, 0,
-            Long.MAX_VALUE);
+    private volatile boolean rejoining;
+
+    private final CallLanes lanes = new CallLanes(
+            new CallRoutes(SELF, this.view, () -> this.members, () -> this.quorum, (key) -> this.registry.remove(),
+                    (key) -> new CompletableFuture<>(), (_) -> null, (_) -> this.rejoining),
+            this.sent::add, 0, Long.MAX_VALUE);
 
     private CompletableFuture<@Nullable Object> call(String text, Duration timeout) {
         OutgoingCall call = new OutgoingCall(KEY, ChildMethods.RECEIVE,
@@ -122,6 +125,18 @@ class CallLanesTest {
         catch (InterruptedException | TimeoutException ex) {
             throw new AssertionError(ex);
         }
+    }
+
+    @Test
+    void evenLocalCallsWaitWhileTheMemberRejoins() {
+        runsOn(SELF, 1);
+        this.rejoining = true;
+        assertThat(failure(call("early", Duration.ofMillis(50)))).isEqualTo(Reason.TIMED_OUT);
+        CompletableFuture<?> waiting = call("late");
+        assertThat(this.sent).isEmpty();
+        this.rejoining = false;
+        assertThat(numbers(last(1))).hasSize(1);
+        assertThat(waiting).isNotDone();
     }
 
     @Test
@@ -301,7 +316,7 @@ class CallLanesTest {
         Queue<Claim> holders = new ArrayDeque<>(List.of(claim(new MemberId("down"), 1), claim(B, 2)));
         CallLanes entityLanes = new CallLanes(
                 new CallRoutes(SELF, this.view, () -> this.members, () -> true, (key) -> this.registry.remove(),
-                        (key) -> CompletableFuture.completedFuture(holders.poll()), (_) -> null),
+                        (key) -> CompletableFuture.completedFuture(holders.poll()), (_) -> null, (_) -> this.rejoining),
                 this.sent::add, 0, Long.MAX_VALUE);
         entityLanes.add(new OutgoingCall(EntityKeys.of("wallet", "42"), ChildMethods.RECEIVE,
                 IncomingArguments.of(new Object[] { "1" }, new Type[] { Object.class }, ValueJson.PLAIN, false),

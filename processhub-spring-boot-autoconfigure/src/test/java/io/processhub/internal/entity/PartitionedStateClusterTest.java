@@ -291,6 +291,20 @@ class PartitionedStateClusterTest {
 
     @Test
     @Tag("extended")
+    void childrenThatWereStoppedOnOneSideStayStopped() {
+        start("ordinary");
+        this.cluster.split(member(2));
+        this.ids.forEach((id) -> till(2, id).add(1));
+        this.ids.forEach((id) -> member(0).hub().stop(id).join().orThrow());
+        heal();
+        await().untilAsserted(
+                () -> assertThat(this.cluster.members()).flatMap((member) -> member.hub().children()).isEmpty());
+        this.ids.forEach((id) -> member(2).hub().start(ChildSpec.of(id, "ordinary", null)).join().orThrow());
+        awaitBalances(0);
+    }
+
+    @Test
+    @Tag("extended")
     void childThatBothSidesStartedKeepsTheStateThatOneSaved() {
         start();
         this.cluster.split(member(2));

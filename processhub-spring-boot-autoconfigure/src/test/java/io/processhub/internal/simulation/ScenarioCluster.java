@@ -120,7 +120,8 @@ final class ScenarioCluster {
     }
 
     void awaitActive(ChildKey key, SimNode node) {
-        await(key + " active on " + node.name(), () -> node.active().containsKey(key));
+        await(key + " active on " + node.name(),
+                () -> (this.simulation.setup().isQuorate() ? node.active() : node.running()).containsKey(key));
     }
 
     void awaitQuorum(SimNode... nodes) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.processhub.ChildKey;
+import io.processhub.Role;
 import org.jspecify.annotations.Nullable;
 
 /** Splits the simulated network into two sides and merges them again. */
@@ -113,7 +114,12 @@ final class Sides {
         this.all.add(second);
         away.forEach((node) -> node.joins(second, node.address()));
         this.all.forEach((side) -> side.map().cut());
-        first.states().split(second.states(), first.map()::holdsPartitionOf, second.map()::holdsPartitionOf);
+        first.states()
+            .split(second.states(), first.map()::holdsPartitionOf, second.map()::holdsPartitionOf,
+                    (key) -> !this.simulation.setup().isQuorate() && alive.stream()
+                        .map((node) -> node.children().find(key))
+                        .filter((child) -> child != null && child.claim().role() == Role.ACTIVE)
+                        .count() > 1);
         this.simulation.client().split(true);
         this.conflictsUntil = Instant.MAX;
         alive.forEach((node) -> detectLossAfter(node, least, most));

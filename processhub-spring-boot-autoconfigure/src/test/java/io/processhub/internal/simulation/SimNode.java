@@ -316,6 +316,9 @@ final class SimNode {
             if (this.alive) {
                 List<CoordinatorInput> signals = new ArrayList<>(this.held);
                 this.held.clear();
+                if (duration.toSeconds() >= 4) {
+                    signals.addFirst(new CoordinatorInput.Resumed());
+                }
                 signals.add(new CoordinatorInput.Tick());
                 perform(this.coordinator.on(signals, this.clock.now()));
             }

@@ -30,6 +30,9 @@ final class SimStates {
     /** The entries before the latest partition. */
     private final Map<ChildKey, StateCopy> beforePartition = new TreeMap<>();
 
+    /** The children that still ran twice when the last partition began. */
+    private List<ChildKey> contested = List.of();
+
     private boolean partitioned;
 
     /** An instance's access to its entry. */
@@ -108,9 +111,10 @@ final class SimStates {
     /**
      * Divide the entries between this side and a new one. An entry may end up on both.
      */
-    void split(SimStates other, Predicate<ChildKey> here, Predicate<ChildKey> there) {
+    void split(SimStates other, Predicate<ChildKey> here, Predicate<ChildKey> there, Predicate<ChildKey> runsTwice) {
         for (SimStates side : List.of(this, other)) {
             side.partitioned = true;
+            side.contested = this.entries.keySet().stream().filter(runsTwice).toList();
             side.beforePartition.putAll(this.entries);
         }
         other.entries.putAll(this.entries);
@@ -156,9 +160,10 @@ final class SimStates {
 
     private void check(ChildKey key, StateCopy entry) {
         StateCopy before = this.beforePartition.get(key);
-        // A partition that follows a reported conflict before its losing instance has
-        // stopped can reverse that decision.
-        if (before != null && (before.startId() != entry.startId() || before.discarded() && entry.discarded())) {
+        // A partition that follows a merge before its losing instance has stopped can
+        // reverse that decision, which must be reported.
+        if (before != null && (before.startId() != entry.startId()
+                || entry.discarded() && (before.discarded() || this.contested.contains(key)))) {
             this.beforePartition.remove(key);
         }
         else if (before != null && !this.partitioned && !includes(entry, before)) {
