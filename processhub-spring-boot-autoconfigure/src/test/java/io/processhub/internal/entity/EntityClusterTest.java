@@ -382,7 +382,7 @@ class EntityClusterTest {
                 Statement sql = blocker.createStatement()) {
             blocker.setAutoCommit(false);
             sql.execute("update PROCESSHUB_ENTITY set epoch = epoch where child_key = '" + childId("wallet") + "'");
-            assertThat(CompletableFuture.anyOf(async(() -> wallet.deposit(1)), async(() -> wallet.deposit(1))))
+            assertThat(CompletableFuture.anyOf(async(() -> wallet.deposit(1)), async(() -> wallet.deposit(2))))
                 .failsWithin(TestApplications.LONG)
                 .withThrowableThat()
                 .withMessageContaining("not confirmed");
