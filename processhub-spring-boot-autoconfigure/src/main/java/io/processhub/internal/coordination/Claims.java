@@ -72,7 +72,9 @@ final class Claims {
      * suspected child waits until its owner takes the claim over.
      */
     void free(ChildRecord row, Claim lost) {
-        if (this.quarantine.markForTakeover(row) == null) {
+        // A child that is still active elsewhere may never be taken over.
+        boolean active = this.roles.live(row).stream().anyMatch((claim) -> claim.role() == Role.ACTIVE);
+        if (active || this.quarantine.markForTakeover(row) == null) {
             this.quarantine.recordTakeover(row);
             release(row, lost);
         }

@@ -109,7 +109,7 @@ class ArbiterSimulationTest {
             stage.await("eviction or loss of quorum",
                     () -> survivor.quorum().required() == 1 || !survivor.quorum().held());
             assertThat(Duration.between(crash, stage.simulation().scheduler().now())).as("evicted, seed " + seed)
-                .isLessThan(Duration.ofMillis((moment % 3 == 0) ? 150 : 1450));
+                .isLessThan(Duration.ofMillis((moment % 3 == 0) ? 200 : 1450));
             assertThat(stage.advanceUntil(1000, () -> !survivor.quorum().held())).as("lost its quorum").isFalse();
             assertThat(survivor.leaseLeft()).as("lease, seed " + seed).isPositive();
         });

@@ -111,6 +111,19 @@ class QuarantineSimulationTest {
     }
 
     @Test
+    void claimOfALostMemberIsFreedWhileAnotherReplicaOfTheSuspectIsActive() {
+        Cluster cluster = new Cluster(Seeds.one(), new Divergence());
+        cluster.simulation.setup()
+            .useRedundancy(new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_ACTIVE,
+                    Replication.Signal.NONE));
+        cluster.join(2).start(List.of(CULPRIT.restart(TEMPORARY)));
+        cluster.simulation.kill(cluster.holder(CULPRIT.key()));
+        SimNode survivor = cluster.pass(20).simulation.alive().getFirst();
+        assertThat(survivor.view().find(CULPRIT.key()).orElseThrow().claims()).extracting(Claim::member)
+            .containsExactly(survivor.id());
+    }
+
+    @Test
     void aStandbyOfTheCulpritIsNotActivated() {
         Seeds.run(2, (seed) -> {
             Cluster cluster = new Cluster(seed, new Divergence());

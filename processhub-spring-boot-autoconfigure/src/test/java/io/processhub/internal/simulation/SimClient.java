@@ -264,6 +264,7 @@ final class SimClient {
         if (this.awaiting && this.split && !this.quorate) {
             this.expectedRunning.remove(key);
             this.disputed.add(key);
+            this.starting.values().forEach((overlapped) -> overlapped.add(key));
         }
     }
 
