@@ -140,6 +140,12 @@ final class RandomRun {
         }
         this.simulation.awaitDiscovery();
         for (int i = 0; i < 60; i++) {
+            if (this.simulation.setup().tolerance().quorum(1) == 1 && !this.simulation.setup().isArbitrated()
+                    && this.simulation.voterSets().isForgotten(this.simulation.alive())) {
+                // Members that start in isolation would each have a quorum, as
+                // documented.
+                return;
+            }
             if (i % 10 == 0) {
                 this.simulation.client()
                     .start(this.faults.any(this.simulation.alive()),

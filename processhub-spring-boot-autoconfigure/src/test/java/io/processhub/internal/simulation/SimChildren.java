@@ -253,8 +253,16 @@ final class SimChildren {
     }
 
     boolean save(SimChild child, long count) {
-        return this.node.isAlive() && child.writer() != null
-                && this.node.side().states().save(child.writer(), count, this.scheduler.now());
+        SimStates states = this.node.side().states();
+        SimStates.Writer writer = child.writer();
+        if (!this.node.isAlive() || writer == null) {
+            return false;
+        }
+        boolean saved = states.save(writer, count, this.scheduler.now());
+        if (!saved && states.wonMerge(writer, count)) {
+            this.simulation.stateCheck().acknowledged(child, this.node.side());
+        }
+        return saved;
     }
 
     void stop(Effect.StopChild stop) {

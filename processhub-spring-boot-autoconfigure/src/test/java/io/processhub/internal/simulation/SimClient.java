@@ -140,8 +140,22 @@ final class SimClient {
         this.stopping.put(++this.requests, new HashSet<>(keys));
         Set<ChildKey> free = new HashSet<>(this.split && !this.quorate ? List.of() : keys);
         this.pendingStarts.values().forEach(free::removeAll);
+        free.removeIf((key) -> !this.quorate && hasCompetingStarts(node.side(), key));
         this.uncontestedStops.put(this.requests, free);
         node.signal(new CoordinatorInput.Stop(this.requests, keys, Duration.ofSeconds(10)));
+    }
+
+    /**
+     * Both sides may have started an ID, and a stop right after the merge ends only one.
+     */
+    private static boolean hasCompetingStarts(Side side, ChildKey key) {
+        return side.alive()
+            .stream()
+            .filter((node) -> node.running().containsKey(key))
+            .flatMap((node) -> node.view().find(key).stream())
+            .map(ChildRecord::startId)
+            .distinct()
+            .count() > 1;
     }
 
     /** Start an entity the way a call or a due alarm does. */

@@ -102,6 +102,16 @@ final class SimStates {
         return !writer.fenced;
     }
 
+    /**
+     * Return whether a rejected write was stored anyway. It wins a merge, which raises
+     * the epoch, if both sides of a partition used its epoch.
+     */
+    boolean wonMerge(Writer writer, long count) {
+        StateCopy entry = this.entries.get(writer.claim.key());
+        return entry != null && entry.lineage().opener() == 0
+                && Value.of(entry).equals(new Value(count, writer.value.writes()));
+    }
+
     private StateCopy apply(StateCommand command) {
         StateCopy after = this.entries.compute(command.key(), (_, current) -> StateCopy.apply(command, current));
         check(command.key(), after);

@@ -78,6 +78,11 @@ final class VoterSetTracker {
                 && this.all.stream().allMatch((electorate) -> here.containsAll(electorate.voters().keySet()));
     }
 
+    /** Return whether every member that knew a voter set is down. */
+    boolean isForgotten(Collection<SimNode> alive) {
+        return !this.all.isEmpty() && latest(alive).isEmpty();
+    }
+
     private static boolean isIntact(VoterSet electorate, Collection<SimNode> members) {
         return members.stream()
             .filter((node) -> node.id().equals(electorate.admitted().get(node.id().address())))
