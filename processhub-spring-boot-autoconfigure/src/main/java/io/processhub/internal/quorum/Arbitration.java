@@ -257,7 +257,7 @@ final class Arbitration implements VoterSetManager {
             this.member.warn("This member cannot reach any voter that the arbiter database lists: "
                     + LiveVoterSelector.voters(voterSet).keySet()
                     + ". If they are running, check the network and whether another cluster shares the database."
-                    + " Unless they leave gracefully, children start here after they have been out of contact with the "
+                    + " Children start here after those voters have left, or have been out of contact with the "
                     + "database for " + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
                     + " or after resetClusterSize is called.");
         }
