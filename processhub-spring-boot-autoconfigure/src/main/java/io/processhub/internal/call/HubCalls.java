@@ -111,7 +111,7 @@ public final class HubCalls implements ChildClient.Caller {
         this.executor = executor;
         this.gate = gate;
         this.lanes = new CallLanes(routes, this::dispatch, firstNumber, maxPendingBytes);
-        this.replicas = new ReplicaCalls(routes::isMember, firstNumber);
+        this.replicas = new ReplicaCalls(routes, this::dispatch, firstNumber);
         this.sweeper = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + hubId + "-calls"),
                 new ThreadPoolExecutor.DiscardPolicy());
     }
@@ -257,7 +257,7 @@ public final class HubCalls implements ChildClient.Caller {
             @SuppressWarnings("unchecked")
             CompletableFuture<R> answer = (CompletableFuture<R>) call(key, message(reply), new Object[] { message },
                     timeout, member.equals(this.routes.self()), member, null,
-                    (call) -> dispatch(this.replicas.add(member, call)));
+                    (call) -> this.replicas.add(member, call));
             answers.put(member, answer);
         }
         return Collections.unmodifiableMap(answers);
@@ -337,10 +337,10 @@ public final class HubCalls implements ChildClient.Caller {
                 ? to.member() : replica;
         if (target != null) {
             IncomingArguments none = new IncomingArguments.Serialized("[]", this.incoming.json());
-            dispatch(this.replicas.add(target, new OutgoingCall(key, method, none, void.class,
+            this.replicas.add(target, new OutgoingCall(key, method, none, void.class,
                     System.nanoTime() + CONTROL_TIMEOUT.toNanos(), (_) -> {
                         // Ignore the result, because a lost probe is sent again.
-                    }, context)));
+                    }, context));
             scheduleSweep();
         }
     }

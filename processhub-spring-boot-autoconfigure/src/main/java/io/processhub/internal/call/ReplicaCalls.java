@@ -2,9 +2,11 @@ package io.processhub.internal.call;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
@@ -22,55 +24,80 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplicaCalls implements CallReplies {
 
-    private final Predicate<MemberId> isMember;
+    private final CallRoutes routes;
+
+    private final Consumer<CallLane.Batch> sender;
 
     private final AtomicLong numbers;
 
     private final Map<Long, PendingCall> open = new ConcurrentHashMap<>();
 
+    /** The calls that wait until this member has rejoined after a pause. */
+    private final Queue<CallLane.Batch> delayed = new ConcurrentLinkedQueue<>();
+
     private volatile @Nullable RuntimeException ended;
 
     /**
      * Create an instance without calls.
-     * @param isMember tests whether a member is currently in the hub
      * @param firstNumber the exclusive lower bound for the absolute values of call
      * numbers
      */
-    ReplicaCalls(Predicate<MemberId> isMember, long firstNumber) {
-        this.isMember = isMember;
+    ReplicaCalls(CallRoutes routes, Consumer<CallLane.Batch> sender, long firstNumber) {
+        this.routes = routes;
+        this.sender = sender;
         this.numbers = new AtomicLong(-firstNumber);
     }
 
     private record PendingCall(MemberId member, OutgoingCall call) {
     }
 
-    /** Track a call until it completes, and return the batch to send to the member. */
-    CallLane.Batch add(MemberId member, OutgoingCall call) {
+    /** Send a call to the member, and track it until it completes. */
+    void add(MemberId member, OutgoingCall call) {
         long number = this.numbers.decrementAndGet();
         this.open.put(number, new PendingCall(member, call));
         RuntimeException reason = this.ended;
         if (reason != null) {
             failAll(reason);
         }
-        return new CallLane.Batch(member, number, 0, Map.of(number, call));
+        CallLane.Batch batch = new CallLane.Batch(member, number, 0, Map.of(number, call));
+        if (!this.delayed.isEmpty() || this.routes.rejoining().test(System.nanoTime())) {
+            this.delayed.add(batch);
+        }
+        else {
+            this.sender.accept(batch);
+        }
     }
 
     boolean isEmpty() {
-        return this.open.isEmpty();
+        return this.open.isEmpty() && this.delayed.isEmpty();
     }
 
-    /** Fail the calls that have timed out or whose target is down. */
+    /**
+     * Fail the calls that have timed out or whose target is down, and send the delayed
+     * ones.
+     */
     void sweep() {
         long now = System.nanoTime();
         this.open.forEach((number, asked) -> {
             if (asked.call().isExpired(now)) {
                 fail(number, Reason.TIMED_OUT, "timed out waiting for a response from " + asked.member());
             }
-            else if (!this.isMember.test(asked.member())) {
+            else if (!this.routes.isMember(asked.member())) {
                 fail(number, Reason.MEMBER_GONE,
                         asked.member() + " is down; the call may or may not have been executed");
             }
         });
+        this.delayed.removeIf((batch) -> !this.open.containsKey(batch.number()));
+        while (!this.delayed.isEmpty() && !this.routes.rejoining().test(System.nanoTime())) {
+            // The batch stays in the queue until it is sent, so that no new call
+            // overtakes it.
+            try {
+                this.sender.accept(this.delayed.element());
+            }
+            finally {
+                this.delayed.remove();
+            }
+        }
     }
 
     /** Fail all current and future calls. */
