@@ -137,7 +137,8 @@ final class Churn {
         }
         List<SimNode> missing = this.members.stream().filter((node) -> !node.isStaying()).toList();
         missing.stream().skip(this.random.nextInt(2)).forEach(this::restart);
-        this.simulation.settling().settleWithoutReset();
+        this.simulation.settling()
+            .settleWithoutReset(() -> missing.stream().filter(this.members::contains).forEach(this::restart));
     }
 
     private void restartOrRemove(int mostMissing) {

@@ -2,6 +2,8 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -178,14 +180,21 @@ class HotSwapScenariosTest {
             stage.advance(2000);
             stage.a().signal(new CoordinatorInput.Move(1, key, stage.b().id()));
             int overlap = 0;
+            AtomicBoolean overlapped = new AtomicBoolean();
+            BooleanSupplier bothWork = () -> copies(stage, key) == 2 && stage.a().children().isWorking();
             // The time that the old instance takes to stop does not count as overlap.
             while (stage.a().running().containsKey(key) || copies(stage, key) != 1) {
                 assertThat(copies(stage, key)).as("copies, seed %d", seed).isBetween(1L, 2L);
-                overlap += (copies(stage, key) == 2 && stage.a().children().isWorking()) ? 1 : 0;
-                stage.advance(1);
+                overlap += bothWork.getAsBoolean() ? 1 : 0;
+                // Check after every event, because the overlap can be under 1 ms.
+                stage.simulation().scheduler().run(Duration.ofMillis(1), () -> {
+                    stage.simulation().invariants().check();
+                    overlapped.compareAndSet(false, bothWork.getAsBoolean());
+                });
             }
             assertThat(stage.b().running()).containsKey(key);
-            assertThat(overlap).as("overlap in milliseconds, seed %d", seed).isBetween(1, 6000);
+            assertThat(overlap).as("overlap in milliseconds, seed %d", seed).isLessThanOrEqualTo(6000);
+            assertThat(overlapped).as("overlap, seed %d", seed).isTrue();
         });
     }
 
@@ -207,6 +216,8 @@ class HotSwapScenariosTest {
             assertThat(stage.c().moveResults().getFirst()).startsWith("the membership changed");
             stage.simulation().network().delayRule(DelayRule.NONE);
             stage.advance(30_000);
+            // A child that rejected a handover may be moving right now.
+            stage.advanceUntil(1000, () -> copies(stage, key) > 0);
             assertThat(List.of(stage.a(), fourth)).filteredOn((node) -> node.running().containsKey(key)).hasSize(1);
             assertThat(copies(stage, key)).isEqualTo(1);
         });

@@ -86,13 +86,9 @@ class QuarantineSimulationTest {
             Cluster cluster = new Cluster(seed, new Divergence()).join(2).start(HEALTHY).start(List.of(CULPRIT));
             cluster.simulation.kill(cluster.holder(CULPRIT.key()));
             SimNode taker = cluster.pass(1).holder(CULPRIT.key());
+            // Join cordoned, or the culprit might move there before the second crash.
+            cluster.simulation.setup().awaitApplications();
             SimNode joining = cluster.simulation.join();
-            // Otherwise the culprit might move there before the second crash.
-            joining.cordon(true);
-            // Unlike the real network, the simulated one can deliver the first hello
-            // last.
-            cluster.simulation.run(Duration.ofMillis(100));
-            joining.cordon(true);
             cluster.pass(5).simulation.kill(taker);
             joining.cordon(false);
             cluster.pass(1).runCulprit(2_000, 10, false);

@@ -217,8 +217,22 @@ final class Settling {
      * without a cluster size reset.
      */
     void settleWithoutReset() {
+        settleWithoutReset(() -> {
+        });
+    }
+
+    /**
+     * Like {@link #settleWithoutReset()}, with an action for the case that a majority of
+     * the voters has crashed. The survivors then need every address to return.
+     */
+    void settleWithoutReset(Runnable restartMissing) {
         this.simulation.arbiter().calm();
         this.simulation.run(QUIET);
+        if (!this.setup.isArbitrated() && !isHeldByAll()
+                && !this.simulation.voterSets().canContinue(this.simulation.alive())) {
+            restartMissing.run();
+            this.simulation.run(QUIET);
+        }
         if (releaseQuarantined()) {
             this.simulation.run(QUIET);
         }

@@ -65,6 +65,9 @@ final class SimClient {
     /** The last acknowledged pause or resume of each child. */
     private final Map<ChildKey, Pause> pauses = new HashMap<>();
 
+    /** Children that were last resumed on a side that had never seen a pause. */
+    private final Set<ChildKey> resumedWithoutPause = new HashSet<>();
+
     private @Nullable UpdateResult lastPause;
 
     private int lastChange;
@@ -189,6 +192,12 @@ final class SimClient {
         Set<ChildKey> free = new TreeSet<>(keys);
         this.pausing.values().forEach((pending) -> pending.keys().forEach(free::remove));
         free.forEach(this.pauses::remove);
+        this.resumedWithoutPause.removeAll(free);
+        if (this.split && !paused) {
+            free.stream()
+                .filter((key) -> node.view().find(key).filter((row) -> row.pauseRevision() > 0).isEmpty())
+                .forEach(this.resumedWithoutPause::add);
+        }
         this.lastPause = null;
         var request = new CoordinatorInput.SetPaused(++this.requests, List.copyOf(free), paused,
                 Duration.ofSeconds(10));
@@ -223,7 +232,7 @@ final class SimClient {
             if (pause == null) {
                 this.changes.put(key, new Change(row.startId(), number(row)));
             }
-            else if (row.pauseRevision() > 0) {
+            else if (row.pauseRevision() > 0 && !this.resumedWithoutPause.contains(key)) {
                 // A resume has no effect on a side that has never seen a pause.
                 this.pauses.put(key, new Pause(row.startId(), pause.paused()));
             }

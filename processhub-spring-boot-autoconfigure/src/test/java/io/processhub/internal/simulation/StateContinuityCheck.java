@@ -65,6 +65,12 @@ final class StateContinuityCheck {
         }
     }
 
+    /** Discard the state of another start of a child, which this start replaces. */
+    void replacedBy(SimChild child) {
+        this.lastAcknowledged.computeIfPresent(child.key(),
+                (_, last) -> (last.startId() == child.startId()) ? last : null);
+    }
+
     /** Check the state of a promoted standby. */
     void promoted(SimChild child, SimNode node) {
         Last last = checkContinuation(child, node);
