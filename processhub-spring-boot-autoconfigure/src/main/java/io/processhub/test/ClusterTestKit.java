@@ -26,6 +26,7 @@ import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.MessageStore;
 import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.test.ConcurrentStartup;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
@@ -167,13 +168,14 @@ public final class ClusterTestKit implements AutoCloseable {
         Map<String, String> all = new LinkedHashMap<>(this.properties);
         all.putAll(parse(properties));
         CuttableNetwork network = new CuttableNetwork(this::addresses);
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(this.sources).main(this.sources[0])
+        SpringApplicationBuilder application = new SpringApplicationBuilder(this.sources).main(this.sources[0])
             .initializers((starting) -> prepare(starting, network))
-            .registerShutdownHook(false)
-            .run(all.entrySet()
-                .stream()
-                .map((property) -> "--" + property.getKey() + "=" + property.getValue())
-                .toArray(String[]::new));
+            .registerShutdownHook(false);
+        ConfigurableApplicationContext context = ConcurrentStartup.run(application,
+                all.entrySet()
+                    .stream()
+                    .map((property) -> "--" + property.getKey() + "=" + property.getValue())
+                    .toArray(String[]::new));
         TestMember member = member(context, network);
         this.members.add(member);
         awaitConnected();

@@ -11,6 +11,7 @@ import javax.sql.DataSource;
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.test.ConcurrentStartup;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
@@ -86,8 +87,8 @@ public final class TestApplications implements AutoCloseable {
 
     /** Start an application that the caller must close. */
     public static ConfigurableApplicationContext run(SpringApplicationBuilder application, String... properties) {
-        return application.web(WebApplicationType.NONE)
-            .run(Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));
+        return ConcurrentStartup.run(application.web(WebApplicationType.NONE),
+                Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));
     }
 
 }

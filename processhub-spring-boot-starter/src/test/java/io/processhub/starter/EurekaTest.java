@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -19,6 +18,7 @@ import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.cloud.ChildRoutingSupplier;
+import io.processhub.internal.test.ConcurrentStartup;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,31 +50,17 @@ class EurekaTest {
     /** Member ports are far apart, so that trying adjacent ports finds no member. */
     private static final int FIRST_PORT = ThreadLocalRandom.current().nextInt(20_000, 30_000);
 
-    private static final ReentrantLock PREPARING = new ReentrantLock();
-
     /** The number of running instances of each child. */
     private static final Map<String, AtomicInteger> RUNNING = new ConcurrentHashMap<>();
 
     /** Children that had more than one instance at some point. */
     private static final Map<String, Integer> TWICE = new ConcurrentHashMap<>();
 
-    /**
-     * Start an application. Environments are prepared one at a time, because that step
-     * also initializes the JVM-wide logging system.
-     */
     private static ConfigurableApplicationContext start(Class<?> application, Stream<String> properties) {
-        PREPARING.lock();
-        try {
-            return new SpringApplicationBuilder(application).initializers((context) -> PREPARING.unlock())
-                .run(Stream.concat(Stream.of("spring.main.banner-mode=off"), properties)
+        return ConcurrentStartup.run(new SpringApplicationBuilder(application),
+                Stream.concat(Stream.of("spring.main.banner-mode=off"), properties)
                     .map((property) -> "--" + property)
                     .toArray(String[]::new));
-        }
-        finally {
-            if (PREPARING.isHeldByCurrentThread()) {
-                PREPARING.unlock();
-            }
-        }
     }
 
     private static ConfigurableApplicationContext startServer() {

@@ -105,7 +105,7 @@ final class TlsMembers implements AutoCloseable {
 
         /** Wait until the member reports that its TLS settings block its start. */
         Starting awaitBlocked() {
-            await().atMost(TestApplications.LONG).until(() -> isBlocked() || this.ready.isDone());
+            await().atMost(TestApplications.LONG).until(() -> isBlocked() || hasStarted());
             return this;
         }
 
@@ -115,8 +115,9 @@ final class TlsMembers implements AutoCloseable {
                     && bean(TlsStatus.class).startBlockedBy() != null;
         }
 
+        /** Return whether the member is ready. Throws the cause if its startup failed. */
         boolean hasStarted() {
-            return this.ready.isDone();
+            return this.ready.getNow(null) != null;
         }
 
         boolean isLiveButNotReady() {
