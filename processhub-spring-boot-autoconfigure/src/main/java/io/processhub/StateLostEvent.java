@@ -23,8 +23,8 @@ public record StateLostEvent(@Nullable ChildKey key, Cause cause) {
         NO_COPY,
 
         /**
-         * The sides of a network partition held different states. One was kept, and it
-         * may lack changes that were made to the other.
+         * The sides of a network partition, or two starts of the same ID, held different
+         * states. One was kept, and it may lack changes that were made to the other.
          */
         CONFLICT
 

@@ -80,7 +80,19 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
     public StateCopy responseTo(StateCommand command, @Nullable StateCopy before) {
         return new StateCopy(this.startId, this.epoch, this.version,
                 (command instanceof StateCommand.Open) ? this.bytes : null, this.lineage, Write.NONE, Write.NONE,
-                before != null && before.discarded && !this.discarded);
+                before != null && (before.discarded && !this.discarded
+                        || command instanceof StateCommand.Open && replacedWithoutStop(before)));
+    }
+
+    /**
+     * Return whether a new start has replaced the state of a child that may still run.
+     * The hub accepts such a start if the child's registry record was lost. An entry
+     * without a cluster may instead be left over from an earlier version or in the
+     * database.
+     */
+    private boolean replacedWithoutStop(StateCopy before) {
+        return this.bytes == null && before.hasContent() && before.lineage.cluster() != 0
+                && this.lineage.stoppedAt() == 0;
     }
 
     /** An entity's entry stays while it has a state or records a recent deletion. */

@@ -158,7 +158,8 @@ public final class Checkpoints {
         }
         else if (conflict) {
             log.warn(
-                    "The state of {} differed between the sides of a network partition{}. One state was kept, and"
+                    "The state of {} differed between the sides of a network partition, or between two starts"
+                            + " of that ID{}. One state was kept, and"
                             + " changes to the other may be lost. To prevent this, use a quorum strategy"
                             + " (processhub.partition-tolerance.strategy) and processhub.durability.store.",
                     subject, suppressed);

@@ -30,6 +30,7 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.internal.autoconfigure.HazelcastConfiguration;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.runtime.StateClaim;
 import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.support.TestApplications;
@@ -319,6 +320,27 @@ class PartitionedStateClusterTest {
         }
         heal();
         awaitBalances(100);
+    }
+
+    @Test
+    @Tag("extended")
+    void newStartReportsTheStateThatItReplacesOnlyIfNoStopPrecededIt() {
+        start("ordinary");
+        for (int i = 0; i < 3 * this.ids.size(); i++) {
+            String id = this.ids.get(i / 3);
+            member(i % 3).hub().stop(id).join().orThrow();
+            member(i % 2).hub().start(ChildSpec.of(id, "ordinary", null)).join().orThrow();
+            assertThat(till(i % 2, id).add(7)).isEqualTo(7);
+        }
+        // A state without a record, as after the loss of the record and its backups.
+        ChildKey key = ChildKey.of("ordinary-unrecorded");
+        StateStore store = member(0).bean(StateSettings.class).store();
+        store.save(new StateClaim(key, 42, 0, store.newLineage(false)), 1, new byte[] { 1 })
+            .toCompletableFuture()
+            .join();
+        this.cluster.hub().start(ChildSpec.of(key.value(), "ordinary", null)).join().orThrow();
+        await().untilAsserted(
+                () -> assertThat(this.losses).containsExactly(new StateLostEvent(key, StateLostEvent.Cause.CONFLICT)));
     }
 
     /** Delays the maps of a member that has rejoined, as a large amount of data would. */

@@ -148,4 +148,20 @@ class StateCopyTest {
         assertThat(opened.hasContent()).isEqualTo(resumed);
     }
 
+    @Test
+    void newStartReportsThatItReplacesAStateUnlessAStopPrecededIt() {
+        assertThat(startAgain(this.real, 0).discarded()).isTrue();
+        assertThat(startAgain(this.real, 150).discarded()).isFalse();
+        assertThat(startAgain(open(null, 5, 100, 1, false), 0).discarded()).isFalse();
+        assertThat(startAgain(StateCopy.of(this.real.state(), Lineage.RELOADED), 0).discarded()).isFalse();
+    }
+
+    private static StateCopy startAgain(StateCopy entry, long stoppedAt) {
+        StateCommand start = new StateCommand.Open(
+                new StateClaim(KEY, 7, 6, new Lineage(200, 0, 2, 1, false).startedAs(false, stoppedAt)));
+        StateCopy response = StateCopy.apply(start, entry).responseTo(start, entry);
+        assertThat(response.bytes()).isNull();
+        return response;
+    }
+
 }

@@ -184,7 +184,7 @@ final class SimChildren {
                             this.simulation.setup().isQuorate())
                         .startedAs(child.isResumed(), child.stoppedAt())));
         child.writeWith(writer);
-        if (!child.isResumed() && this.simulation.exemptions().isExempt(child.key())) {
+        if (writer.reportedLoss() && !child.isResumed() && this.simulation.exemptions().isExempt(child.key())) {
             // While a record is lost, a repeated start request counts as a new start.
             this.simulation.stateCheck().replacedBy(child);
         }

@@ -46,11 +46,19 @@ final class SimStates {
 
         private boolean fenced;
 
+        /** Whether the response to the opening reported a loss. */
+        private final boolean reportedLoss;
+
         private Writer(StateClaim claim, StateCopy opened) {
             this.claim = claim.with(opened.lineage());
             this.value = (opened.startId() == claim.startId()) ? Value.of(opened) : Value.EMPTY;
             this.version = opened.version();
+            this.reportedLoss = opened.discarded();
             this.fenced = opened.epoch() != claim.epoch() || opened.startId() != claim.startId();
+        }
+
+        boolean reportedLoss() {
+            return this.reportedLoss;
         }
 
         long count() {
@@ -79,7 +87,9 @@ final class SimStates {
     }
 
     Writer open(StateClaim claim) {
-        return new Writer(claim, apply(new StateCommand.Open(claim)));
+        StateCommand open = new StateCommand.Open(claim);
+        StateCopy before = this.entries.get(claim.key());
+        return new Writer(claim, apply(open).responseTo(open, before));
     }
 
     /** Return the stored counter without opening the entry. */
