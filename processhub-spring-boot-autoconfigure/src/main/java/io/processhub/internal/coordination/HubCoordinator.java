@@ -10,6 +10,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -178,11 +179,12 @@ public final class HubCoordinator {
     }
 
     /**
-     * Return the last actions of this member. Execute them once it has terminated and no
-     * child is running on it.
+     * Return the next request that records this member's departure with the arbiter, if
+     * any. Send it once the member has terminated and no child is running on it.
+     * @param response the response to the previous request, or {@code null} for the first
      */
-    public List<Effect> finalEffects() {
-        return this.parts.quorum.shutdownEffects();
+    public Effect.@Nullable CallArbiter finalRequest(@Nullable ArbiterRecord response) {
+        return this.parts.quorum.finalRequest(response);
     }
 
     /**

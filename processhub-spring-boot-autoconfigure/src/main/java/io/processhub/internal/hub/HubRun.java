@@ -7,8 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.processhub.ChildEnding;
@@ -43,6 +46,7 @@ import io.processhub.internal.message.MessagePoller;
 import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -95,7 +99,7 @@ final class HubRun {
     private static final int REQUEST_NUMBER_BITS = 40;
 
     /** How long shutdown waits for the arbiter to record this member's departure. */
-    private static final Duration ARBITER_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration ARBITER_TIMEOUT = Duration.ofSeconds(2);
 
     private final String hubId;
 
@@ -509,12 +513,23 @@ final class HubRun {
      * replacement does not have to wait for it to time out.
      */
     private void releaseArbiter() throws InterruptedException {
-        if (this.threads.alive().isEmpty()) {
-            for (Effect effect : this.coordinator.finalEffects()) {
-                if (effect instanceof Effect.CallArbiter request) {
-                    Polling.await(this.arbiter.ask(request).toCompletableFuture()::isDone, ARBITER_TIMEOUT);
-                }
+        long deadline = System.nanoTime() + ARBITER_TIMEOUT.toNanos();
+        Effect.CallArbiter request = this.threads.alive().isEmpty() ? this.coordinator.finalRequest(null) : null;
+        try {
+            while (request != null) {
+                ArbiterRecord response = this.arbiter.ask(request)
+                    .toCompletableFuture()
+                    .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                // An unchanged record means that the database ignores writes.
+                request = (response != null && response.number() != request.number())
+                        ? this.coordinator.finalRequest(response) : null;
             }
+        }
+        catch (ExecutionException | TimeoutException ex) {
+            log.info(
+                    "Hub {}: The arbiter database did not confirm this member's departure, so new members may wait"
+                            + " for processhub.partition-tolerance.database.outage: {}",
+                    this.hubId, FailureText.withRoot(ex));
         }
         this.arbiter.release();
     }

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
@@ -461,19 +462,30 @@ final class Arbitration implements VoterSetManager {
      * Return the request that empties the arbiter's voter set, to be sent after this
      * member has stopped all its children. Return no request if other members remain,
      * because they remove this member from the voter set.
+     * @param response the response to the previous such request, or {@code null} for the
+     * first. That request has no effect if an eviction overtakes it.
      */
-    List<Effect> shutdownEffects() {
-        ArbiterRecord last = this.lastRecord;
+    Effect.@Nullable CallArbiter finalRequest(@Nullable ArbiterRecord response) {
+        ArbiterRecord last = (response != null) ? response : this.lastRecord;
+        VoterSet present = this.voting.voterSet();
         boolean stay = this.member.membership()
             .staying()
             .stream()
             .anyMatch((other) -> !other.id().equals(this.member.self()));
-        if (last == null || stay || !this.voting.isEstablished()
-                || !this.voting.term().equals(last.voterSet().term())) {
-            return List.of();
+        if (last == null || present == null || stay || !this.voting.isEstablished()) {
+            return null;
+        }
+        if (present.term().isAfter(last.voterSet().term())) {
+            // Another voter has announced a record that this member has not read.
+            return (response == null) ? new Effect.CallArbiter(-1, null, Duration.ZERO) : null;
+        }
+        // Only if this member has been a voter without interruption does it know all
+        // epochs, and do the others lack a quorum without it.
+        if (!Objects.equals(present.admission(this.member.self()), last.voterSet().admission(this.member.self()))) {
+            return null;
         }
         VoterSet nobody = VoterSet.arbitrated(last.number() + 1, new LinkedHashMap<>(), this.highestEpoch.getAsLong());
-        return List.of(new Effect.CallArbiter(last.number(), nobody, Duration.ZERO));
+        return new Effect.CallArbiter(last.number(), nobody, Duration.ZERO);
     }
 
 }

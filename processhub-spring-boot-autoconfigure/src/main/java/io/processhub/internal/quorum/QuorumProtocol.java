@@ -1,13 +1,13 @@
 package io.processhub.internal.quorum;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
 import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
@@ -179,8 +179,8 @@ public final class QuorumProtocol {
      * the next member to start does not have to wait. No input may be processed
      * afterward.
      */
-    public List<Effect> shutdownEffects() {
-        return (this.voterSetManager instanceof Arbitration arbitration) ? arbitration.shutdownEffects() : List.of();
+    public Effect.@Nullable CallArbiter finalRequest(@Nullable ArbiterRecord response) {
+        return (this.voterSetManager instanceof Arbitration arbitration) ? arbitration.finalRequest(response) : null;
     }
 
     /** Send the voter set to a joining member, which might otherwise create its own. */

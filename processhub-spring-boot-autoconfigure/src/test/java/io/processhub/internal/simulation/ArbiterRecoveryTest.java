@@ -103,6 +103,27 @@ class ArbiterRecoveryTest {
         });
     }
 
+    /** The last member may stop while its request to evict the other is in flight. */
+    @Test
+    void aNewMemberDoesNotWaitIfTheLastOneLeftDuringAnEviction() {
+        Seeds.run(40, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
+            Simulation simulation = stage.simulation();
+            simulation.kill(stage.c());
+            stage.advance(5000);
+            long before = simulation.arbiter().replacements();
+            simulation.kill(stage.b());
+            for (int millis = 0; millis < 5000 && simulation.arbiter().replacements() == before; millis++) {
+                stage.advance(1);
+            }
+            assertThat(simulation.arbiter().replacements()).isGreaterThan(before);
+            stage.a().leave();
+            stage.advance(1000);
+            SimNode next = simulation.join();
+            assertThat(stage.advanceUntil(5000, () -> next.quorum().held())).isTrue();
+        });
+    }
+
     @Test
     void aNewMemberDoesNotWaitIfAllWereKilledLongAgo() {
         Pair pair = Pair.start(Seeds.one());

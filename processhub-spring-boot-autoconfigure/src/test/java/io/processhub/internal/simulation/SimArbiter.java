@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -79,6 +80,10 @@ final class SimArbiter {
     }
 
     void query(SimNode node, Effect.CallArbiter question) {
+        query(node, question, node::signal);
+    }
+
+    void query(SimNode node, Effect.CallArbiter question, Consumer<CoordinatorInput.ArbiterResponse> receiver) {
         this.requests++;
         int slowest = (this.slow && !this.calm) ? 1200 : 20;
         Duration there = this.scheduler.millis(0, slowest);
@@ -91,14 +96,14 @@ final class SimArbiter {
                 this.scheduler.after(back, () -> {
                     if (!isAway(node) && this.scheduler.now().isBefore(limit)) {
                         answered[0] = true;
-                        node.signal(new CoordinatorInput.ArbiterResponse(ruling, null));
+                        receiver.accept(new CoordinatorInput.ArbiterResponse(ruling, null));
                     }
                 });
             }
         });
         this.scheduler.at(limit, () -> {
             if (!answered[0]) {
-                node.signal(new CoordinatorInput.ArbiterResponse(null, "no answer within 1 s"));
+                receiver.accept(new CoordinatorInput.ArbiterResponse(null, "no answer within 1 s"));
             }
         });
     }

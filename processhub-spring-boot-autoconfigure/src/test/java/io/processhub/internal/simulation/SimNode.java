@@ -21,6 +21,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.coordination.HubCoordinator;
+import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
@@ -29,6 +30,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.support.Footprint;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated member: a real coordinator and registry view, with a simulated runtime that
@@ -394,10 +396,23 @@ final class SimNode {
         }
     }
 
-    private void leave() {
+    /** Leave at once. No child may be running. */
+    void leave() {
         if (this.alive) {
-            this.coordinator.finalEffects().forEach(this::perform);
+            releaseArbiter(null);
             this.simulation.left(this);
+        }
+    }
+
+    private void releaseArbiter(@Nullable ArbiterRecord previous) {
+        Effect.CallArbiter request = this.coordinator.finalRequest(previous);
+        if (request != null) {
+            this.simulation.arbiter().query(this, request, (response) -> {
+                ArbiterRecord current = response.arbiterRecord();
+                if (current != null && current.number() != request.number()) {
+                    releaseArbiter(current);
+                }
+            });
         }
     }
 
