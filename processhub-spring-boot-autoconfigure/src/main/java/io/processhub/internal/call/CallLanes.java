@@ -217,6 +217,11 @@ final class CallLanes implements CallReplies {
         }
     }
 
+    /** Fail the calls that have not been sent, or that were returned. */
+    void failQueued(RuntimeException reason) {
+        this.lanes.values().forEach((lane) -> lane.removeQueued().forEach((call) -> call.end(reason)));
+    }
+
     /** Fail all current and future calls, because the hub has stopped. */
     void failAll(RuntimeException reason) {
         this.ended = reason;

@@ -21,7 +21,9 @@ import java.util.function.Function;
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
+import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
+import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
@@ -144,8 +146,25 @@ public final class HubCalls implements ChildClient.Caller {
             replies.acknowledge();
         }
         this.lanes.sweep();
+        failUndeliverableCalls();
         this.replicas.sweep();
         this.incoming.evictBarriers();
+    }
+
+    /**
+     * Fail the waiting calls once all members are leaving. Their callers would otherwise
+     * delay the shutdown until the calls time out.
+     */
+    private void failUndeliverableCalls() {
+        try {
+            this.gate.run();
+        }
+        catch (HubNotRunningException ex) {
+            this.lanes.failQueued(ex);
+        }
+        catch (NoQuorumException ex) {
+            // The quorum may return before the calls time out.
+        }
     }
 
     public void failAll(ProcessHubException reason) {

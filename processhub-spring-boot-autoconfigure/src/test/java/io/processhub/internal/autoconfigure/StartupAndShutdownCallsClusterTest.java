@@ -3,10 +3,13 @@ package io.processhub.internal.autoconfigure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.Claim;
 import io.processhub.HubNotRunningException;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
@@ -27,6 +30,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Tests calls to children while the application is starting or shutting down. */
@@ -59,6 +63,24 @@ class StartupAndShutdownCallsClusterTest {
             Serving serving = only.getBean(Serving.class);
             only.close();
             assertThat(serving.replies).containsExactly("no");
+        }
+    }
+
+    @Test
+    void waitingCallFailsAsSoonAsTheLastMemberBeginsToLeave() {
+        try (TestApplications applications = new TestApplications()) {
+            ProcessHubTemplate hub = applications
+                .start(Failing.class, "processhub.restart.backoff.initial=1h", "processhub.restart.backoff.max=1h")
+                .getBean(ProcessHubTemplate.class);
+            hub.start(ChildSpec.of("a", Crashing.class)).join();
+            await().until(() -> hub.find("a")
+                .flatMap(ChildRecord::active)
+                .filter((claim) -> claim.state() == Claim.State.RESTARTING)
+                .isPresent());
+            CompletableFuture<String> reply = hub.ask("a", "still there?", String.class, Duration.ofHours(1));
+            hub.drain().join();
+            await().until(reply::isDone);
+            assertThatThrownBy(reply::join).hasCauseInstanceOf(HubNotRunningException.class);
         }
     }
 
@@ -166,6 +188,22 @@ class StartupAndShutdownCallsClusterTest {
         public boolean isRunning() {
             return this.running;
         }
+
+    }
+
+    @HubProcess("crashing")
+    static class Crashing extends Listener {
+
+        @Override
+        public void run(ChildContext<Void> child) {
+            throw new IllegalStateException("simulated failure");
+        }
+
+    }
+
+    @PlainApplication
+    @Import(Crashing.class)
+    static class Failing {
 
     }
 
