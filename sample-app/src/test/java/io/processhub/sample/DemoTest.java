@@ -19,9 +19,9 @@ class DemoTest {
     @Test
     void demoMonitorsRunByDefault(@Autowired Environment environment) {
         Api api = new Api("http://127.0.0.1:" + environment.getProperty("local.server.port"));
-        assertThat(api.get("/monitors?tag=demo").list("monitors"))
+        await().untilAsserted(() -> assertThat(api.get("/monitors?tag=demo").list("monitors"))
             .extracting((monitor) -> monitor.path("id").asString())
-            .containsExactly("demo-down", "demo-flaky", "demo-ok", "demo-slow");
+            .containsExactly("demo-down", "demo-flaky", "demo-ok", "demo-slow"));
         await().untilAsserted(() -> assertThat(statusOf(api, "demo-ok")).isEqualTo(200));
         await().untilAsserted(() -> assertThat(statusOf(api, "demo-slow")).isEqualTo(200));
         await().untilAsserted(() -> assertThat(statusOf(api, "demo-flaky")).isIn(200, 503));

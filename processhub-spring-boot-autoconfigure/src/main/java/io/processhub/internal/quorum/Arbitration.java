@@ -479,8 +479,8 @@ final class Arbitration implements VoterSetManager {
             // Another voter has announced a record that this member has not read.
             return (response == null) ? new Effect.CallArbiter(-1, null, Duration.ZERO) : null;
         }
-        // Only if this member has been a voter without interruption does it know all
-        // epochs, and do the others lack a quorum without it.
+        // This member must have been a voter without interruption. It then knows all
+        // epochs, and the other voters have no quorum without it.
         if (!Objects.equals(present.admission(this.member.self()), last.voterSet().admission(this.member.self()))) {
             return null;
         }
