@@ -35,9 +35,9 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.state.CallTransaction;
 import io.processhub.internal.state.StateJournal;
 import org.jspecify.annotations.NullMarked;
@@ -80,37 +80,42 @@ final class Architecture {
         table.put("quorum", List.of("", "protocol"));
         table.put("registry", List.of("", "distribution", "protocol", "quorum"));
         table.put("coordination", with(DECISIONS, "", "protocol", "quorum", "registry"));
-        table.put("runtime", List.of("", "protocol", "registry"));
+        table.put("logging", List.of(""));
+        table.put("runtime", List.of("", "protocol", "registry", "logging"));
+        table.put("store", List.of("", "protocol", "runtime"));
         table.put("json", List.of(""));
         table.put("type", List.of("", "protocol", "runtime", "json"));
-        table.put("state", List.of("", "protocol", "runtime", "json"));
+        table.put("state", List.of("", "protocol", "runtime", "store", "json"));
         table.put("event", List.of("", "runtime"));
         table.put("monitor", List.of("", "protocol", "runtime"));
-        table.put("persistence", List.of("", "protocol", "runtime", "json", "type", "state"));
-        table.put("query", table.get("persistence"));
-        table.put("mailbox", with(table.get("persistence"), "monitor", "persistence"));
+        table.put("transaction", List.of("", "protocol", "runtime", "store", "json", "type", "state"));
+        table.put("query", table.get("transaction"));
+        table.put("mailbox", with(table.get("transaction"), "monitor", "transaction"));
         table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
         table.put("message", with(table.get("entity"), "entity"));
         table.put("child", with(table.get("mailbox"), "restart", "mailbox", "entity"));
-        table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "persistence", "mailbox"));
+        table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "transaction", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "type", "event"));
-        table.put("hub", with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "json", "type", "state",
-                "event", "monitor", "persistence", "mailbox", "entity", "message", "query", "child", "call", "source"));
-        table.put("hazelcast.wire", List.of("", "protocol", "runtime"));
+        table.put("hub",
+                with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "store", "json", "type", "state",
+                        "event", "monitor", "transaction", "mailbox", "entity", "message", "query", "child", "call",
+                        "source"));
+        table.put("hazelcast.wire", List.of("", "protocol", "runtime", "store"));
         table.put("hazelcast.tls", List.of("", "runtime"));
-        table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.tls"));
+        table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "store", "hazelcast.wire", "hazelcast.tls"));
         table.put("hazelcast.map",
-                List.of("", "protocol", "registry", "runtime", "hazelcast.wire", "hazelcast.bridge"));
+                List.of("", "protocol", "registry", "runtime", "store", "hazelcast.wire", "hazelcast.bridge"));
         table.put("hazelcast.delivery", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.bridge"));
-        table.put("hazelcast", List.of("", "runtime", "hazelcast.wire", "hazelcast.tls", "hazelcast.bridge",
+        table.put("hazelcast", List.of("", "runtime", "store", "hazelcast.wire", "hazelcast.tls", "hazelcast.bridge",
                 "hazelcast.map", "hazelcast.delivery"));
-        table.put("durability", List.of("", "protocol", "runtime"));
+        table.put("store.jdbc", List.of("", "protocol", "runtime", "store"));
         table.put("cloud", List.of("", "runtime", "hub"));
-        table.put("schedule", List.of("", "protocol", "runtime", "type", "hub"));
-        table.put("metrics", List.of("", "restart", "runtime", "type", "state", "monitor", "mailbox", "entity",
+        table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "hub"));
+        table.put("metrics", List.of("", "restart", "runtime", "store", "type", "state", "monitor", "mailbox", "entity",
                 "message", "hub", "schedule"));
-        table.put("actuate", List.of("", "restart", "runtime", "protocol", "monitor", "mailbox", "entity", "message",
-                "query", "hub", "schedule", "metrics"));
+        table.put("actuate", List.of("", "restart", "runtime", "store", "protocol", "monitor", "mailbox", "entity",
+                "message", "query", "hub", "schedule", "metrics"));
+        table.replaceAll((_, used) -> used.contains("runtime") ? with(used, "logging") : used);
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));
         table.put("test", List.copyOf(table.keySet()));
@@ -129,7 +134,7 @@ final class Architecture {
 
     /** An API package and its counterpart under {@code internal} form one module. */
     static String moduleOf(JavaClass type) {
-        return type.getPackageName().replace(ROOT + ".internal", ROOT);
+        return type.getPackageName().replace(ROOT + ".internal", ROOT).replace(".durability", ".store.jdbc");
     }
 
     private static DescribedPredicate<JavaClass> under(String name) {
@@ -296,8 +301,8 @@ final class Architecture {
      */
     static ArchRule applicationCodeRunsOnIsolatedThreads() {
         return noClasses()
-            .that(in(List.of("child", "mailbox", "persistence", "entity", "message", "call", "event", "source", "state",
-                    "type", "hub")))
+            .that(in(List.of("child", "mailbox", "transaction", "entity", "message", "call", "event", "source", "state",
+                    "store", "type", "hub")))
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(
                     describe("a factory method of Thread", (target) -> target.getOwner().isEquivalentTo(Thread.class)

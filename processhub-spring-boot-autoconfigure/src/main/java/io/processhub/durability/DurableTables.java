@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import io.processhub.internal.durability.Dialect;
-import io.processhub.internal.durability.H2ExclusiveScript;
-import io.processhub.internal.durability.SchemaCheck;
+import io.processhub.internal.store.jdbc.Dialect;
+import io.processhub.internal.store.jdbc.H2ExclusiveScript;
+import io.processhub.internal.store.jdbc.SchemaCheck;
 
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.dao.DataAccessException;

@@ -14,10 +14,10 @@ import javax.sql.DataSource;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Json;
-import io.processhub.internal.durability.ChildColumns;
-import io.processhub.internal.durability.Sql;
-import io.processhub.internal.durability.SqlExecutor;
-import io.processhub.internal.durability.SqlSession;
+import io.processhub.internal.store.jdbc.ChildColumns;
+import io.processhub.internal.store.jdbc.Sql;
+import io.processhub.internal.store.jdbc.SqlExecutor;
+import io.processhub.internal.store.jdbc.SqlSession;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 

@@ -12,10 +12,10 @@ import java.util.TreeSet;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.durability.Columns;
-import io.processhub.internal.durability.SchemaCheck;
-import io.processhub.internal.durability.Sql;
-import io.processhub.internal.durability.SqlExecutor;
+import io.processhub.internal.store.jdbc.Columns;
+import io.processhub.internal.store.jdbc.SchemaCheck;
+import io.processhub.internal.store.jdbc.Sql;
+import io.processhub.internal.store.jdbc.SqlExecutor;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;

@@ -34,7 +34,7 @@ import io.processhub.ProcessHubOperations;
 import io.processhub.Role;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.test.StandaloneChildRunner;
 import io.processhub.internal.test.StandaloneMessages;
 import io.processhub.internal.type.EarlyContext;

@@ -2,7 +2,7 @@ package io.processhub.test;
 
 import java.time.Instant;
 
-import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.store.StoredMessage;
 
 /**
  * A message that has been committed and has not taken effect.

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 import io.processhub.durability.DurableTables;
-import io.processhub.internal.durability.JdbcArbiter;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.store.jdbc.JdbcArbiter;
 import org.h2.jdbcx.JdbcConnectionPool;
 
 /** Creates H2 databases for tests. */

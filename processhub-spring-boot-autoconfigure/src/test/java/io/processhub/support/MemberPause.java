@@ -15,9 +15,9 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.RegistryMap;
-import io.processhub.internal.runtime.StateClaim;
-import io.processhub.internal.runtime.StateCopy;
-import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.store.StateStore;
 import org.jspecify.annotations.Nullable;
 
 import static org.awaitility.Awaitility.await;

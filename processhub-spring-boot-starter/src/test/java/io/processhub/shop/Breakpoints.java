@@ -5,8 +5,8 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-import io.processhub.internal.persistence.ChildState;
-import io.processhub.internal.persistence.UnitOfWork;
+import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.UnitOfWork;
 import jakarta.persistence.EntityManager;
 import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.processhub.internal.actuate;
 
 import java.util.function.Supplier;
 
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -7,7 +7,7 @@ import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.EntityCatalog;
+import io.processhub.internal.store.EntityCatalog;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.SanitizableData;

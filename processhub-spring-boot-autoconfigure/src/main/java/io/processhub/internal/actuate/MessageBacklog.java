@@ -1,6 +1,6 @@
 package io.processhub.internal.actuate;
 
-import io.processhub.internal.runtime.MessageStore;
+import io.processhub.internal.store.MessageStore;
 
 /**
  * The messages of the whole hub that await delivery or an operator.

@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.processhub.ProcessHubException;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.MessageChange;
-import io.processhub.internal.runtime.MessageStore;
-import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;

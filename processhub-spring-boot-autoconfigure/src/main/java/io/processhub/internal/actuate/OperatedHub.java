@@ -9,8 +9,8 @@ import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.store.EntityCatalog;
 import org.jspecify.annotations.Nullable;
 
 /**

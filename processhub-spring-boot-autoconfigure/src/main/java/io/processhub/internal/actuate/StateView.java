@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.runtime.EntityCatalog;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.StateEnvelope;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;

@@ -1,6 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.BeanFactoryUtils;

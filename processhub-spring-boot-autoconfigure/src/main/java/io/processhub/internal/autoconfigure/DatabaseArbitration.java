@@ -10,12 +10,12 @@ import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
-import io.processhub.internal.durability.JdbcArbiter;
-import io.processhub.internal.durability.SchemaCheck;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Arbiter;
-import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
+import io.processhub.internal.store.jdbc.JdbcArbiter;
+import io.processhub.internal.store.jdbc.SchemaCheck;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -5,8 +5,8 @@ import java.util.List;
 
 import com.hazelcast.config.Config;
 import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.internal.durability.MonitoredStores;
-import io.processhub.internal.runtime.WriteMonitor;
+import io.processhub.internal.store.WriteMonitor;
+import io.processhub.internal.store.jdbc.MonitoredStores;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 

@@ -3,9 +3,9 @@ package io.processhub.internal.autoconfigure;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
 import io.processhub.internal.hub.ChildrenLifecycle;
-import io.processhub.internal.persistence.TransactionManagerObserver;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleChild;
+import io.processhub.internal.transaction.TransactionManagerObserver;
 import io.processhub.internal.type.ChildEventListeners;
 import io.processhub.internal.type.ChildScheduling;
 

@@ -11,10 +11,10 @@ import javax.sql.DataSource;
 
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.ProcessHubDataSource;
-import io.processhub.internal.durability.HubConnectionPool;
-import io.processhub.internal.durability.SharedPool;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.store.jdbc.HubConnectionPool;
+import io.processhub.internal.store.jdbc.SharedPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -12,7 +12,7 @@ import io.processhub.internal.hazelcast.MapProtection;
 import io.processhub.internal.hazelcast.MemberTls;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

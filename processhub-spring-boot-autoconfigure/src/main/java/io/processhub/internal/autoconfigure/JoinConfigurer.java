@@ -12,7 +12,7 @@ import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.autoconfigure.properties.ClusterProperties.Join.Mode;
 import io.processhub.internal.autoconfigure.properties.MemberAddress;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HostAddress;
 import io.processhub.internal.runtime.MemberDirectory;
 import org.slf4j.Logger;

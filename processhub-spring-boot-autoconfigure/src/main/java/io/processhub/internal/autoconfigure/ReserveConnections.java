@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.HikariPool;
-import io.processhub.internal.persistence.UnitOfWork;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.SpringChildTypes;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 
 import io.processhub.durability.DurableTables;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.DisposableBean;

@@ -16,8 +16,8 @@ import com.zaxxer.hikari.HikariCredentialsProvider;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.Credentials;
-import io.processhub.internal.durability.HubConnectionPool;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.store.jdbc.HubConnectionPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -12,12 +12,12 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.runtime.FailureText;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,14 +14,14 @@ import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.Role;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.monitor.CarrierStarvationDetector;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.restart.ExitReason;

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.function.Supplier;
 
 import io.processhub.internal.mailbox.ChildThread;
-import io.processhub.internal.persistence.StateOwner;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.transaction.StateOwner;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -16,8 +16,8 @@ import io.processhub.MemberId;
 import io.processhub.ReceivedMessage;
 import io.processhub.Role;
 import io.processhub.internal.mailbox.ChildThread;
-import io.processhub.internal.persistence.ConfirmedWrites;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.transaction.ConfirmedWrites;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 

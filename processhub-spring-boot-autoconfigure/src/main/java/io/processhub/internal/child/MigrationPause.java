@@ -3,14 +3,14 @@ package io.processhub.internal.child;
 import java.util.function.Supplier;
 
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogText;
 import io.processhub.internal.mailbox.ChildMailbox;
-import io.processhub.internal.persistence.ChildState;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.LogText;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.HandoverSettings;
+import io.processhub.internal.transaction.ChildState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

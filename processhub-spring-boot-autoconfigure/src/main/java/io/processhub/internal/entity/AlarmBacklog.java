@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.DueAlarm;
 import io.processhub.internal.state.EntitySettings;
+import io.processhub.internal.store.DueAlarm;
 
 /**
  * Decides which passivated entities to activate for their alarms. An entity that was

@@ -3,9 +3,9 @@ package io.processhub.internal.entity;
 import java.util.List;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.LogRateLimiter;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.runtime.RecentFailure;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -9,13 +9,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.AlarmListener;
 import io.processhub.internal.mailbox.LocalTask;
-import io.processhub.internal.persistence.ChildState;
-import io.processhub.internal.persistence.ConfirmedWrites;
-import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.CallTransaction;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.ConfirmedWrites;
+import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
 /**

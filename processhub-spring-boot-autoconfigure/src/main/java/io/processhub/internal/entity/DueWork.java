@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.LogRateLimiter;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.runtime.Threads;
 import org.slf4j.Logger;
 

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.mailbox.ReplyGate;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.LogRateLimiter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Gatherers;
 
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.EntityCatalog;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.type.ChildClient;
 
 /**

@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 
 import io.processhub.ProcessHubEvent;
 import io.processhub.StateLostEvent;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

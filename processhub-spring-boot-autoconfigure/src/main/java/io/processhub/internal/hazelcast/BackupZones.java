@@ -10,7 +10,7 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

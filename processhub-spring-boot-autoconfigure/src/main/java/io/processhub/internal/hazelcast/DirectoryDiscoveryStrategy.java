@@ -16,7 +16,7 @@ import com.hazelcast.spi.discovery.DiscoveryNode;
 import com.hazelcast.spi.discovery.DiscoveryStrategy;
 import com.hazelcast.spi.discovery.DiscoveryStrategyFactory;
 import com.hazelcast.spi.discovery.SimpleDiscoveryNode;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.MemberDirectory;
 import org.slf4j.Logger;
 

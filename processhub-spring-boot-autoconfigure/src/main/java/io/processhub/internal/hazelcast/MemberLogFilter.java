@@ -13,7 +13,7 @@ import com.hazelcast.logging.Logger;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 
 /**

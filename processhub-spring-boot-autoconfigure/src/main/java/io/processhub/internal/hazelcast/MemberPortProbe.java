@@ -21,7 +21,7 @@ import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import io.processhub.internal.hazelcast.tls.ProtocolHeaders;
 import io.processhub.internal.hazelcast.tls.TlsContext;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import org.slf4j.Logger;
 
 /**

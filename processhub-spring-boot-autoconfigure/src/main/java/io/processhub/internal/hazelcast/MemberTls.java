@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 import com.hazelcast.config.Config;
 import io.processhub.internal.hazelcast.tls.TlsContext;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.TlsStatus;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,7 +8,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.hazelcast.MemberPortProbe.Census;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.tls.TlsContext;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.StartupWait;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

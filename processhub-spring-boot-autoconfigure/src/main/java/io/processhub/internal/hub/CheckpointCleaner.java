@@ -7,13 +7,13 @@ import java.util.concurrent.Semaphore;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.StateClaim;
-import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateStore;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,9 +2,9 @@ package io.processhub.internal.hub;
 
 import java.util.function.LongSupplier;
 
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.LogRateLimiter;
 import org.slf4j.Logger;
 
 /**

@@ -14,9 +14,9 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.RedundancyStrategy;
 import io.processhub.Role;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.StrategyGuard;
-import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

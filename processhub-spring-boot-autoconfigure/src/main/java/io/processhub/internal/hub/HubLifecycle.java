@@ -7,7 +7,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 import io.processhub.ProcessHubOperations;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;

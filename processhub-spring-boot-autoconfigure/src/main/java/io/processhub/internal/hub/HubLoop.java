@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.processhub.internal.coordination.HubCoordinator;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
 import org.slf4j.Logger;
 

@@ -3,7 +3,7 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.StartupWait;
 import org.slf4j.Logger;

@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message.Operate;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.Requester;
 import org.slf4j.Logger;
 

@@ -13,10 +13,10 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**

@@ -13,11 +13,11 @@ import java.util.function.BooleanSupplier;
 import io.processhub.ChildKey;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.child.ChildThreads;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
-import io.processhub.internal.state.DurableStateStore;
+import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 

@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 
 import io.processhub.internal.entity.AlarmStatus;
 import io.processhub.internal.protocol.StallStep;
-import io.processhub.internal.runtime.MessageStore;
-import io.processhub.internal.runtime.WriteMonitor;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.WriteMonitor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,9 +2,9 @@ package io.processhub.internal.mailbox;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.LogRateLimiter;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.type.ChildMethods;
 import org.slf4j.Logger;
 

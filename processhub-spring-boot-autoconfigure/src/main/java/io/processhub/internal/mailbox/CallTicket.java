@@ -5,13 +5,13 @@ import java.util.Objects;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.persistence.ChildState;
-import io.processhub.internal.persistence.ConfirmedWrites;
-import io.processhub.internal.persistence.Savepoint;
-import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
+import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.ConfirmedWrites;
+import io.processhub.internal.transaction.Savepoint;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 

@@ -16,11 +16,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 import io.processhub.ChildCallException.Reason;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
-import io.processhub.internal.persistence.UnitOfWork;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

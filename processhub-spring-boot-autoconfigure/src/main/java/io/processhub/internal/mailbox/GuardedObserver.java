@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -9,9 +9,9 @@ import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.persistence.MessageOutbox;
 import io.processhub.internal.protocol.CallMessage;
-import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.transaction.MessageOutbox;
 import io.processhub.internal.type.DeclaredExceptions;
 import org.jspecify.annotations.Nullable;
 

@@ -12,14 +12,14 @@ import io.processhub.ChildStateException;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.json.CanonicalArguments;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.persistence.ChildState;
-import io.processhub.internal.persistence.ConfirmedWrites;
 import io.processhub.internal.protocol.CallMessage;
-import io.processhub.internal.runtime.StateEnvelope;
-import io.processhub.internal.runtime.StateRow;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
+import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.store.StateRow;
+import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.ConfirmedWrites;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 

@@ -8,10 +8,10 @@ import java.util.UUID;
 
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
-import io.processhub.internal.persistence.TransactionParticipant;
-import io.processhub.internal.runtime.MessageChange;
-import io.processhub.internal.runtime.StoredMessage;
-import io.processhub.internal.runtime.TransactionalStore;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.transaction.TransactionParticipant;
 
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;

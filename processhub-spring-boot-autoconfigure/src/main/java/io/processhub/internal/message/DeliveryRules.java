@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-import io.processhub.internal.runtime.MessageChange;
-import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
 
 /**
  * Decides the order of messages and the result of a failure. This class performs no I/O

@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.entity.DueWork;
-import io.processhub.internal.runtime.MessageStore;
-import io.processhub.internal.runtime.TransactionalStore;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.TransactionalStore;
 
 /**
  * Notifies the receivers of delayed messages, of retries, and of messages whose

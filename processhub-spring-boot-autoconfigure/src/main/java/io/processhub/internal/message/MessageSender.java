@@ -12,13 +12,13 @@ import io.processhub.HubMessage;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.ChildThread;
-import io.processhub.internal.persistence.ChildState;
-import io.processhub.internal.persistence.UnitOfWork;
-import io.processhub.internal.runtime.MessageChange;
-import io.processhub.internal.runtime.MessageStore;
-import io.processhub.internal.runtime.StateRow;
-import io.processhub.internal.runtime.StoredMessage;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StateRow;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.runtime.NotStoredException;
 
 /**

@@ -31,8 +31,8 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.restart.QuarantineMark;
-import io.processhub.internal.runtime.WriteMonitor;
 import io.processhub.internal.state.CheckpointCounts;
+import io.processhub.internal.store.WriteMonitor;
 import org.jspecify.annotations.Nullable;
 
 /**

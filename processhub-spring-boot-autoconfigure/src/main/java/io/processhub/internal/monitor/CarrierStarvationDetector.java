@@ -8,7 +8,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.monitor.ExecutionSettings.OnBlocked;
 import io.processhub.internal.protocol.BlockedCode;
-import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.LogRateLimiter;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.runtime.Threads;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.jspecify.annotations.Nullable;

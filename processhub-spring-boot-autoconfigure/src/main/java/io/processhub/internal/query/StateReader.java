@@ -13,14 +13,14 @@ import io.processhub.ChildStateException;
 import io.processhub.Handover;
 import io.processhub.ProcessHubException;
 import io.processhub.StoredEntities;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.EntityCatalog;
-import io.processhub.internal.runtime.EntityCatalog.Listed;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.StateStore;
 import io.processhub.internal.state.HandoverType;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.EntityCatalog.Listed;
+import io.processhub.internal.store.StateStore;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 

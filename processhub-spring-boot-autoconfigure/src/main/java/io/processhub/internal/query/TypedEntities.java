@@ -6,7 +6,7 @@ import io.processhub.ChildStateException;
 import io.processhub.StateWatch;
 import io.processhub.StoredEntities;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.EntityCatalog;
+import io.processhub.internal.store.EntityCatalog;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link StoredEntities} of one type. */

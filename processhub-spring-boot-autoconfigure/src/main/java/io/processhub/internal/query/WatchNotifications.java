@@ -9,10 +9,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.CoalescingTasks;
-import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**

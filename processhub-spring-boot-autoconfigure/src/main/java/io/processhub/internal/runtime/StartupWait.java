@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import io.processhub.internal.logging.EscapingLogger;
 import org.slf4j.Logger;
 
 /**

@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 
 import io.processhub.HubScheduled;
 import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ScheduleKeys;
-import io.processhub.internal.runtime.EscapingLogger;
 import io.processhub.internal.type.SpringChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -10,8 +10,8 @@ import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.ScheduleKeys;
-import io.processhub.internal.runtime.FailureText;
 import io.processhub.internal.schedule.ScheduleState.Run;
 import org.jspecify.annotations.Nullable;
 

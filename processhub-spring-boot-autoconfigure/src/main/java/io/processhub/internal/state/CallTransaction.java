@@ -11,9 +11,9 @@ import java.util.UUID;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
-import io.processhub.internal.runtime.MessageChange;
-import io.processhub.internal.runtime.StateEnvelope;
-import io.processhub.internal.runtime.StoredMessage;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -13,14 +13,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 import io.processhub.StateLostEvent;
-import io.processhub.internal.runtime.Attachments;
-import io.processhub.internal.runtime.FailureText;
-import io.processhub.internal.runtime.Lineage;
-import io.processhub.internal.runtime.LogText;
-import io.processhub.internal.runtime.StateClaim;
-import io.processhub.internal.runtime.StateCopy;
-import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogText;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.Attachments;
+import io.processhub.internal.store.Lineage;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.store.StateStore;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
 import io.processhub.StateLostEvent;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.LogRateLimiter;
-import io.processhub.internal.runtime.StateClaim;
-import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -7,9 +7,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.CoalescingTasks;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.store.StateStore;
 import org.slf4j.Logger;
 
 /**

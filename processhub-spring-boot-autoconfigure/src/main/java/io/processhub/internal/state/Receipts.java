@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-import io.processhub.internal.runtime.StateEnvelope;
-import io.processhub.internal.runtime.StateEnvelope.Receipt;
+import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.store.StateEnvelope.Receipt;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -12,8 +12,8 @@ import io.processhub.ChildStateException;
 import io.processhub.StateSerializer;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.StateVersions;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.FailureText;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

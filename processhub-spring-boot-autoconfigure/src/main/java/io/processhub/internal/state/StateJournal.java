@@ -13,10 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-import io.processhub.internal.runtime.Attachments;
-import io.processhub.internal.runtime.MessageChange;
-import io.processhub.internal.runtime.StateEnvelope;
-import io.processhub.internal.runtime.StateEnvelope.Receipt;
+import io.processhub.internal.store.Attachments;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.store.StateEnvelope.Receipt;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.processhub.internal.state;
 
 import io.processhub.StateSerializer;
-import io.processhub.internal.runtime.StateStore;
+import io.processhub.internal.store.StateStore;
 
 /**
  * Settings for persisting the state of a hub's children.

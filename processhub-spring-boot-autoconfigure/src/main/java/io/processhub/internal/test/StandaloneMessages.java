@@ -24,15 +24,15 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.message.MessageEncoder;
-import io.processhub.internal.persistence.MessageOutbox;
-import io.processhub.internal.persistence.UnitOfWork;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.MessageChange;
-import io.processhub.internal.runtime.StoredMessage;
 import io.processhub.internal.runtime.TextDigest;
-import io.processhub.internal.runtime.TransactionalStore;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.MessageSettings;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.transaction.MessageOutbox;
+import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
 /**

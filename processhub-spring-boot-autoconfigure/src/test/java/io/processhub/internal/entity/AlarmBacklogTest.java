@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.DueAlarm;
+import io.processhub.internal.store.DueAlarm;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -20,7 +20,7 @@ import io.processhub.ProcessHubEvent.HandoverDelivered;
 import io.processhub.ProcessHubEvent.HandoverOutcome;
 import io.processhub.ProcessHubEvent.MigrationDeferred;
 import io.processhub.internal.json.JsonStateSerializer;
-import io.processhub.internal.runtime.LogText;
+import io.processhub.internal.logging.LogText;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.HandoverSettings.OnFailure;
 import io.processhub.internal.state.StateSettings;

@@ -13,8 +13,8 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.Lineage;
-import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.store.Lineage;
+import io.processhub.internal.store.StateClaim;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 

@@ -5,8 +5,8 @@ import java.time.Instant;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-import io.processhub.internal.runtime.StateClaim;
-import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateCommand;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

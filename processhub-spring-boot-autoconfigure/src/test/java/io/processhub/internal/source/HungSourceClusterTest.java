@@ -12,7 +12,7 @@ import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.durability.Notes;
+import io.processhub.internal.store.jdbc.Notes;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.json.JsonStateSerializer;
-import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.store.StateClaim;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.MemoryStateStore;
 import org.awaitility.core.ConditionFactory;

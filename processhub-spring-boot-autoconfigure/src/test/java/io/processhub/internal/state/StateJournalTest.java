@@ -3,8 +3,8 @@ package io.processhub.internal.state;
 import java.time.Instant;
 import java.util.UUID;
 
-import io.processhub.internal.runtime.StateEnvelope;
 import io.processhub.internal.state.StateJournal.Admission;
+import io.processhub.internal.store.StateEnvelope;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import java.time.InstantSource;
 
 import io.processhub.coordination.RecoverySettings;
 import io.processhub.durability.DurableTables;
-import io.processhub.internal.durability.JdbcTransactionalStore;
+import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
 

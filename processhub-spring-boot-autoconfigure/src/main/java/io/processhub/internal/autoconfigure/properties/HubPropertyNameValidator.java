@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.processhub.hazelcast.HazelcastDiscovery;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.Suggestion;
 import org.jspecify.annotations.Nullable;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -14,10 +14,10 @@ import com.hazelcast.spi.impl.operationservice.ExceptionAction;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.LogRateLimiter;
 import org.slf4j.Logger;
 
 /**

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import com.hazelcast.internal.util.Clock;
 import com.hazelcast.internal.util.ClockProperties;
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.MonotonicClock;
 
 /**

@@ -18,8 +18,8 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Cluster.Listener;
-import io.processhub.internal.runtime.EscapingLogger;
 import org.slf4j.Logger;
 
 /**

@@ -19,9 +19,9 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.bridge.Receipts;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

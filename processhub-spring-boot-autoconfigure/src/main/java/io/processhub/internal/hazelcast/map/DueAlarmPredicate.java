@@ -11,7 +11,7 @@ import com.hazelcast.query.Predicate;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.protocol.ChildTraits;
-import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.store.StateEnvelope;
 
 /** Selects the entities in the state map whose alarm is due. */
 public final class DueAlarmPredicate implements Predicate<StateKey, StateEntry>, IdentifiedDataSerializable {

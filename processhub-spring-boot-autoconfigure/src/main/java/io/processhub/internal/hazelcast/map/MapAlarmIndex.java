@@ -20,9 +20,9 @@ import com.hazelcast.core.EntryAdapter;
 import com.hazelcast.core.EntryEvent;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import io.processhub.internal.runtime.AlarmIndex;
-import io.processhub.internal.runtime.DueAlarm;
-import io.processhub.internal.runtime.StateEnvelope;
+import io.processhub.internal.store.AlarmIndex;
+import io.processhub.internal.store.DueAlarm;
+import io.processhub.internal.store.StateEnvelope;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -14,10 +14,10 @@ import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.runtime.EscapingLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

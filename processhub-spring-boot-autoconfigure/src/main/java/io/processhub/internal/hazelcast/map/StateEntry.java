@@ -7,8 +7,8 @@ import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.runtime.Lineage;
-import io.processhub.internal.runtime.StateCopy;
+import io.processhub.internal.store.Lineage;
+import io.processhub.internal.store.StateCopy;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

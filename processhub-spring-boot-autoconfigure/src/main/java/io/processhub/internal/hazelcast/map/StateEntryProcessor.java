@@ -14,8 +14,8 @@ import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.runtime.StateCommand;
-import io.processhub.internal.runtime.StateCopy;
+import io.processhub.internal.store.StateCommand;
+import io.processhub.internal.store.StateCopy;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -19,11 +19,11 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.partition.PartitionService;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
-import io.processhub.internal.runtime.AlarmIndex;
-import io.processhub.internal.runtime.EntityCatalog;
-import io.processhub.internal.runtime.StateCommand;
-import io.processhub.internal.runtime.StateCopy;
-import io.processhub.internal.runtime.StateQueue;
+import io.processhub.internal.store.AlarmIndex;
+import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.StateCommand;
+import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.store.StateQueue;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
-import io.processhub.internal.runtime.EscapingLogger;
-import io.processhub.internal.runtime.LogRateLimiter;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogRateLimiter;
 import org.slf4j.Logger;
 
 /**

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-import io.processhub.internal.runtime.EscapingLogger;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -11,7 +11,7 @@ import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.protocol.VotingMessage;
-import io.processhub.internal.runtime.StateCommand;
+import io.processhub.internal.store.StateCommand;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -30,7 +30,7 @@ import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.durability.JdbcStates;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.runtime.StateClaim;
+import io.processhub.internal.store.StateClaim;
 import io.processhub.support.H2Databases;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.MapFaults;

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.StateCommand;
-import io.processhub.internal.runtime.StateQueue;
+import io.processhub.internal.store.StateCommand;
+import io.processhub.internal.store.StateQueue;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.Test;

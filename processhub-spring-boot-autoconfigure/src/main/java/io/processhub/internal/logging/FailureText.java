@@ -1,0 +1,55 @@
+package io.processhub.internal.logging;
+
+import org.springframework.util.StringUtils;
+
+/** Describes application exceptions, even if their {@code toString()} method fails. */
+public final class FailureText {
+
+    /**
+     * The maximum number of causes to follow, because a chain of causes can be cyclic.
+     */
+    private static final int MAX_CAUSES = 50;
+
+    /**
+     * The maximum length of a description. The text is sent to other members, and an
+     * exception message may contain a lot of data.
+     */
+    private static final int MAX_LENGTH = 10_000;
+
+    private FailureText() {
+    }
+
+    /** Return the truncated {@code toString()} value, or the class name if that fails. */
+    public static String of(Throwable failure) {
+        try {
+            return StringUtils.truncate(failure.toString(), MAX_LENGTH);
+        }
+        catch (RuntimeException | Error unprintable) {
+            return failure.getClass().getName();
+        }
+    }
+
+    /** Describe an exception and its causes, omitting causes that are already quoted. */
+    public static String withCauses(Throwable failure) {
+        StringBuilder text = new StringBuilder(of(failure));
+        Throwable cause = failure.getCause();
+        for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+            String said = of(cause);
+            if (text.indexOf(said) < 0) {
+                text.append(", caused by ").append(said);
+            }
+            cause = cause.getCause();
+        }
+        return text.toString();
+    }
+
+    /** Describe the root cause, followed by the class of the outermost exception. */
+    public static String withRoot(Throwable failure) {
+        Throwable root = failure;
+        for (int depth = 0; root.getCause() != null && depth < MAX_CAUSES; depth++) {
+            root = root.getCause();
+        }
+        return (root == failure) ? of(failure) : of(root) + " (in " + failure.getClass().getName() + ")";
+    }
+
+}

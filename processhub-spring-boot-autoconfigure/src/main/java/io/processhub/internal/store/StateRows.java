@@ -1,0 +1,335 @@
+package io.processhub.internal.store;
+
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.store.ConditionalEntityStore.Expected;
+import io.processhub.internal.store.ConditionalEntityStore.Replace;
+import io.processhub.internal.store.ConditionalEntityStore.Write;
+import io.processhub.internal.store.StateEnvelope.Receipt;
+import io.processhub.internal.store.TransactionalStore.Commit;
+import io.processhub.internal.store.TransactionalStore.KeyId;
+import io.processhub.runtime.EntityStore;
+import io.processhub.runtime.EntityStore.Entry;
+import io.processhub.runtime.StoredState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the states that are kept only in the {@link EntityStore}, one row
+ * each. The row's epoch rejects stale writes. Concurrent requests share a statement.
+ * Thread-safe.
+ */
+public final class StateRows {
+
+    /** How long a member of an earlier version may still return after it has left. */
+    private static final long UPGRADE_GRACE = Duration.ofMinutes(10).toNanos();
+
+    private final EntityStore entities;
+
+    private final @Nullable TransactionalStore database;
+
+    private final InstantSource clock;
+
+    private final DurableWriteQueue<Request, StoredState> queue;
+
+    private final DurableWriteQueue<Lookup, Receipt> lookups = new DurableWriteQueue<>(this::findKeys);
+
+    /** Distinguishes this member from another one that holds the same epoch. */
+    private final int writer = new SecureRandom().nextInt(Integer.MAX_VALUE);
+
+    private volatile boolean mixed;
+
+    private volatile long compactFrom = System.nanoTime();
+
+    /**
+     * A command for a row.
+     *
+     * @param plain whether the alarm may be stored only in its column, so that the
+     * content is plain JSON
+     */
+    record Request(ChildKey child, StateCommand command, Attachments attachments,
+            boolean plain) implements StateQueue.Command {
+
+        @Override
+        public ChildKey key() {
+            return this.command.key();
+        }
+
+        @Override
+        public int size() {
+            return this.command.size();
+        }
+
+    }
+
+    private record Lookup(ChildKey key, List<KeyId> ids) implements StateQueue.Command {
+    }
+
+    public StateRows(EntityStore entities, @Nullable TransactionalStore database, WriteMonitor monitor,
+            InstantSource clock) {
+        this.entities = entities;
+        this.database = database;
+        this.clock = clock;
+        this.queue = new DurableWriteQueue<>((batch) -> monitor.record(() -> update(batch)));
+    }
+
+    EntityStore entities() {
+        return this.entities;
+    }
+
+    @Nullable TransactionalStore database() {
+        return this.database;
+    }
+
+    boolean supportsTransactions() {
+        return this.database != null && this.database.isInstalled();
+    }
+
+    synchronized void protocolChanged(int protocol) {
+        if (this.mixed) {
+            this.compactFrom = System.nanoTime() + UPGRADE_GRACE;
+        }
+        this.mixed = protocol < Message.TRANSACTION_PROTOCOL;
+    }
+
+    /**
+     * Return whether no member needs the alarm and the idempotency keys within the
+     * content.
+     */
+    boolean isCompact() {
+        return supportsTransactions() && !this.mixed && System.nanoTime() - this.compactFrom >= 0;
+    }
+
+    CompletableFuture<@Nullable StoredState> send(Request request) {
+        return this.queue.send(request);
+    }
+
+    StoredState response(StateClaim claim, @Nullable StoredState after) {
+        return entityResponse(claim, after, this.writer);
+    }
+
+    CompletableFuture<@Nullable Receipt> findKey(List<KeyId> ids) {
+        return this.lookups.send(new Lookup(ChildKey.of(Integer.toString(ids.hashCode())), ids));
+    }
+
+    private Map<ChildKey, Receipt> findKeys(List<Lookup> batch) {
+        Map<KeyId, Receipt> stored = Objects.requireNonNull(this.database)
+            .findKeys(batch.stream().flatMap((lookup) -> lookup.ids().stream()).toList());
+        Map<ChildKey, Receipt> found = new HashMap<>();
+        batch.forEach((lookup) -> lookup.ids()
+            .stream()
+            .map(stored::get)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .ifPresent((receipt) -> found.put(lookup.key(), receipt)));
+        return found;
+    }
+
+    /** Read a row without opening it. This method blocks. */
+    @Nullable StoredState peek(ChildKey key) {
+        if (this.entities instanceof ConditionalEntityStore store) {
+            return stateOf(store.read(List.of(key)).get(key));
+        }
+        AtomicReference<@Nullable StoredState> found = new AtomicReference<>();
+        this.entities.update(Set.of(key), (_, entry) -> {
+            found.set(stateOf(entry));
+            return entry;
+        });
+        return found.get();
+    }
+
+    static @Nullable StoredState stateOf(@Nullable Entry entry) {
+        if (entry == null) {
+            return null;
+        }
+        byte[] content = entry.content();
+        boolean alarmApart = entry.alarm() != null && (content == null || !StateEnvelope.hasMagic(content));
+        return new StoredState(EntityKeys.START_ID, entry.epoch(), entry.version(),
+                alarmApart ? StateEnvelope.of(content, entry.alarm()).encode() : content);
+    }
+
+    private static Entry entryOf(StoredState state, boolean plain) {
+        byte[] content = state.bytes();
+        if (plain) {
+            StateEnvelope envelope = StateEnvelope.decode(content);
+            byte[] bare = envelope.state();
+            content = (envelope.receipts().isEmpty() && (bare == null || !StateEnvelope.hasMagic(bare))) ? bare
+                    : content;
+        }
+        return new Entry(state.epoch(), state.version(), content, StateEnvelope.alarmOf(state.bytes()));
+    }
+
+    Expected ownedUnder(long epoch) {
+        long first = (long) this.writer << 32;
+        return new Expected(epoch, first, first + 0xFFFFFFFFL);
+    }
+
+    /**
+     * Return the write that checks the rule of {@link #applyToEntity}: the same epoch,
+     * this writer, and a lower version.
+     */
+    Replace write(ChildKey row, StoredState state, boolean plain) {
+        return new Replace(row, new Expected(state.epoch(), (long) this.writer << 32, state.version() - 1),
+                entryOf(state, plain), supportsTransactions() ? this.clock.millis() : 0);
+    }
+
+    /** Execute one batch. This method blocks. */
+    Map<ChildKey, StoredState> update(List<Request> batch) {
+        if (this.database != null
+                && batch.stream().anyMatch((request) -> request.command() instanceof StateCommand.Open)) {
+            // Another member may already have stored keys in tables that this one has not
+            // seen.
+            this.database.checkInstalled();
+        }
+        Map<ChildKey, StoredState> results = Collections.synchronizedMap(new HashMap<>());
+        Map<ChildKey, Request> remaining = new HashMap<>();
+        batch.forEach((request) -> remaining.put(request.key(), request));
+        BiFunction<ChildKey, @Nullable Entry, @Nullable Entry> change = (key, entry) -> {
+            Request request = Objects.requireNonNull(remaining.get(key));
+            StoredState before = stateOf(entry);
+            StoredState after = applyToEntity(request.command(), before, this.writer);
+            results.compute(key, (_, _) -> after);
+            if (after == null || after == before) {
+                return (after == null) ? null : entry;
+            }
+            return (entry != null && request.command() instanceof StateCommand.Open)
+                    ? new Entry(after.epoch(), after.version(), entry.content(), entry.alarm())
+                    : entryOf(after, request.plain());
+        };
+        if (this.entities instanceof ConditionalEntityStore store) {
+            List<Request> saves = batch.stream()
+                .filter((request) -> request.command() instanceof StateCommand.Save)
+                .toList();
+            save(store, saves, results);
+            saves.forEach((request) -> remaining.remove(request.key()));
+            store.raiseEpochs(epochsToOpen(batch), (long) this.writer << 32).forEach((key, entry) -> {
+                results.put(key, Objects.requireNonNull(stateOf(entry)));
+                remaining.remove(key);
+            });
+            remaining.keySet().retainAll(changeOptimistically(store, remaining.keySet(), change));
+        }
+        if (!remaining.isEmpty()) {
+            this.entities.update(remaining.keySet(), change);
+        }
+        return results;
+    }
+
+    private static Map<ChildKey, Long> epochsToOpen(List<Request> batch) {
+        Map<ChildKey, Long> epochs = new HashMap<>();
+        for (Request request : batch) {
+            if (request.command() instanceof StateCommand.Open(StateClaim claim)) {
+                epochs.put(request.key(), claim.epoch());
+            }
+        }
+        return epochs;
+    }
+
+    /**
+     * Write states without reading them. If a condition fails, the result is the row as
+     * it is. That row has the request's version if an earlier attempt was committed.
+     */
+    private void save(ConditionalEntityStore store, List<Request> saves, Map<ChildKey, StoredState> results) {
+        List<Write> writes = new ArrayList<>();
+        List<Commit> commits = new ArrayList<>();
+        for (Request request : saves) {
+            StoredState state = ((StateCommand.Save) request.command()).state();
+            writes.add(write(request.key(), state, request.plain()));
+            commits.add(new Commit(request.child(), writes.getLast(), request.attachments()));
+            results.put(request.key(), state);
+        }
+        if (saves.stream().allMatch((request) -> request.attachments().isEmpty())
+                ? store.write(writes).size() == writes.size() : Objects.requireNonNull(this.database).commit(commits)) {
+            return;
+        }
+        Map<ChildKey, Entry> rows = store.read(saves.stream().map(Request::key).toList());
+        List<Request> unwritten = new ArrayList<>();
+        for (Request request : saves) {
+            StoredState state = ((StateCommand.Save) request.command()).state();
+            StoredState row = stateOf(rows.get(request.key()));
+            results.compute(request.key(), (_, _) -> row);
+            if (saves.size() > 1 && row != null && row.epoch() == state.epoch() && row.version() < state.version()) {
+                unwritten.add(request);
+            }
+        }
+        // These writes were rolled back. Halving isolates one whose message caused that.
+        if (!unwritten.isEmpty()) {
+            save(store, unwritten.subList(0, unwritten.size() / 2), results);
+            save(store, unwritten.subList(unwritten.size() / 2, unwritten.size()), results);
+        }
+    }
+
+    /**
+     * Change rows on the assumption that no other member interferes.
+     * @return the rows whose commands have to be repeated, which is safe because commands
+     * are idempotent
+     */
+    private static Set<ChildKey> changeOptimistically(ConditionalEntityStore store, Set<ChildKey> keys,
+            BiFunction<ChildKey, @Nullable Entry, @Nullable Entry> change) {
+        List<Write> writes = new ArrayList<>();
+        Map<ChildKey, Entry> stored = store.read(keys);
+        for (ChildKey key : keys) {
+            Entry before = stored.get(key);
+            Entry after = change.apply(key, before);
+            if (after != before) {
+                writes.add(Write.between(key, before, after));
+            }
+        }
+        Set<ChildKey> applied = store.write(writes);
+        return writes.stream().map(Write::key).filter((key) -> !applied.contains(key)).collect(Collectors.toSet());
+    }
+
+    /**
+     * Apply a command to an entity's entry.
+     * <p>
+     * Without a quorum strategy, two members may hold claims with the same epoch. An
+     * epoch therefore belongs to the member that opened it first, whose writer ID forms
+     * the upper half of the version. Only that member can write, so a stale instance
+     * cannot bring a deleted entity back either. Only an empty entry is removed, so a
+     * delayed removal cannot destroy a state.
+     * @param writer identifies the member that sent the command
+     */
+    public static @Nullable StoredState applyToEntity(StateCommand command, @Nullable StoredState current, int writer) {
+        return switch (command) {
+            case StateCommand.Open open -> {
+                StoredState opened = open.apply(current);
+                yield (opened == current) ? current
+                        : new StoredState(opened.startId(), opened.epoch(), (long) writer << 32, opened.bytes());
+            }
+            case StateCommand.Save save ->
+                (current != null && current.epoch() == save.state().epoch() && isOpenedBy(current, writer))
+                        ? save.apply(current) : current;
+            case StateCommand.Forget forget ->
+                (current == null || StateEnvelope.decode(current.bytes()).isEmpty()) ? forget.apply(current) : current;
+        };
+    }
+
+    /**
+     * Return the response to a claim's command. If the entry has been removed, or another
+     * member has opened the claim's epoch, it reports a later epoch.
+     * @param after the result of {@link #applyToEntity}
+     */
+    public static StoredState entityResponse(StateClaim claim, @Nullable StoredState after, int writer) {
+        return (after != null && (after.epoch() != claim.epoch() || isOpenedBy(after, writer))) ? after
+                : new StoredState(claim.startId(), claim.epoch() + 1, 0, null);
+    }
+
+    private static boolean isOpenedBy(StoredState entry, int writer) {
+        return entry.version() >>> 32 == writer;
+    }
+
+}

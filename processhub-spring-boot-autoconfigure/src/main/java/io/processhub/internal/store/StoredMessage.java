@@ -1,0 +1,67 @@
+package io.processhub.internal.store;
+
+import io.processhub.ChildKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message as it is stored. Times are in milliseconds since 1970.
+ *
+ * @param slot identifies the row: the ID, or a hash of the receiver and the name
+ * @param sender the sending child, or a unique text for a transaction outside a child;
+ * the messages of one sender keep their order
+ * @param compensation the {@link Invocation} to send if this message fails, as JSON
+ * @param context the entries that are propagated from the sender, as JSON
+ * @param dueAt when the message is due, or 0 if it has no delay, so that its order
+ * depends on no clock
+ * @param attempts the number of failed attempts
+ */
+public record StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,
+        String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error) {
+
+    /** A method of a child, and its arguments as a JSON array. */
+    public record Invocation(String receiver, String method, String args) {
+    }
+
+    /** Whether a message is still to be delivered. */
+    public enum Status {
+
+        PENDING,
+
+        /** A dead letter that awaits an operator. */
+        DEAD,
+
+        /**
+         * A dead letter whose compensation has been sent, so that it must not be retried.
+         */
+        COMPENSATED
+
+    }
+
+    public ChildKey receiver() {
+        return ChildKey.of(this.call.receiver());
+    }
+
+    /** Return since when the message could have been delivered. */
+    public long readyAt() {
+        return Math.max(this.dueAt, this.sentAt);
+    }
+
+    public boolean isNamed() {
+        return !this.slot.equals(this.id);
+    }
+
+    public int size() {
+        return 256 + this.call.args().length() + this.context.length()
+                + ((this.compensation != null) ? this.compensation.length() : 0);
+    }
+
+    /**
+     * Return this message with another status. It gives up its name, so that no later
+     * message replaces it.
+     */
+    public StoredMessage as(Status next, int failures, @Nullable String cause) {
+        return new StoredMessage(this.id, this.id, this.sender, this.call, this.compensation, this.context, this.sentAt,
+                this.dueAt, next, failures, cause);
+    }
+
+}

@@ -1,0 +1,114 @@
+package io.processhub.internal.store;
+
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+import io.processhub.ChildKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A database that commits states, idempotency keys and messages together, in its own
+ * transactions or in the application's. Methods block, and are called concurrently.
+ */
+public interface TransactionalStore {
+
+    /** The remedy for a database without the necessary tables. */
+    String NOT_INSTALLED = "the database lacks the tables for transactions and messages. Run the scripts entity-*.sql and"
+            + " transaction-*.sql from io/processhub/durability in the ProcessHub jar, or set processhub.durability.initialize-schema to always";
+
+    /** Return whether the tables are known to exist, without querying the database. */
+    boolean isInstalled();
+
+    /**
+     * Return whether the tables exist. Another member may have created them since the
+     * last check.
+     */
+    boolean checkInstalled();
+
+    Duration keyRetention();
+
+    /** Return the keys that are stored and have not expired. */
+    Map<KeyId, StateEnvelope.Receipt> findKeys(Collection<KeyId> keys);
+
+    /**
+     * Apply each commit atomically, sharing one transaction.
+     * @return {@code false} if the condition of a commit did not hold; the other commits
+     * may have been applied
+     */
+    boolean commit(List<Commit> commits);
+
+    /**
+     * Ensure that a write whose outcome is unknown does not take effect later.
+     * @return {@code true} if the write has certainly not been committed
+     */
+    boolean revoke(ConditionalEntityStore.Replace write);
+
+    /**
+     * Return the application's transaction on a connection, or {@code null} if that is to
+     * another database.
+     */
+    @Nullable SharedTransaction join(Connection connection);
+
+    /**
+     * Delete some expired keys and compensated messages, and return whether more may
+     * remain.
+     */
+    boolean purgeExpired();
+
+    MessageStore messages();
+
+    EntityCatalog catalog();
+
+    /** Identifies an idempotency key of the child that a row belongs to. */
+    record KeyId(ChildKey row, UUID key) {
+    }
+
+    /**
+     * The changes of one child. Without a child and a write, the attachments contain only
+     * messages.
+     */
+    record Commit(@Nullable ChildKey child, ConditionalEntityStore.@Nullable Write write, Attachments attachments) {
+
+        public static Commit of(List<MessageChange> messages) {
+            return new Commit(null, null, Attachments.of(messages));
+        }
+
+    }
+
+    /** A transaction that the application controls. Used by its thread. */
+    interface SharedTransaction {
+
+        /**
+         * Make the database end the transaction if this member freezes, so that its locks
+         * are released.
+         */
+        void limitIdleTime(Duration atLeast);
+
+        /**
+         * Lock a row until the transaction ends, and return whether it meets the
+         * condition.
+         */
+        boolean lock(ChildKey row, ConditionalEntityStore.Expected expected);
+
+        /**
+         * Apply a commit directly before the transaction ends, and return whether its
+         * conditions held.
+         */
+        boolean write(Commit commit);
+
+        /** Send or cancel a message at any point of the transaction. */
+        void add(MessageChange change);
+
+        /** Commit what was added after the application had already committed. */
+        void commitLateChanges();
+
+        /** Restore the connection's settings after the transaction has ended. */
+        void release();
+
+    }
+
+}

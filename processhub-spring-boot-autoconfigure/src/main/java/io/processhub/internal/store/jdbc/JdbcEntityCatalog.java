@@ -1,0 +1,106 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.runtime.NotStoredException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the entity table by ranges of its keys, so that every page costs the same.
+ *
+ * @param migrated whether the table has the columns for the write time and the last error
+ */
+record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boolean migrated,
+        InstantSource clock) implements EntityCatalog {
+
+    private Sql select(String content) {
+        return new Sql("select child_key, " + content + ", alarm_at, "
+                + (this.migrated ? "written_at, last_error" : "0, null") + " from " + this.table + " where hub_id = ?",
+                this.hubId);
+    }
+
+    private static Listed read(ResultSet row) throws SQLException {
+        Long alarm = row.getObject(3, Long.class);
+        return new Listed(ChildKey.of(row.getString(1)), row.getBytes(2),
+                (alarm != null) ? Instant.ofEpochMilli(alarm) : null, row.getLong(4), row.getString(5));
+    }
+
+    @Override
+    public @Nullable Listed find(ChildKey key) {
+        return this.executor
+            .execute((session) -> session.query(select("content").andKeyIn(List.of(key)), JdbcEntityCatalog::read))
+            .stream()
+            .filter((row) -> row.key().equals(key))
+            .findFirst()
+            .orElse(null);
+    }
+
+    @Override
+    public List<Listed> list(Range range) {
+        return page(range, "content");
+    }
+
+    private List<Listed> page(Range range, String content) {
+        return this.executor.execute((session) -> {
+            boolean postgres = session.dialect() == Dialect.POSTGRESQL;
+            String key = postgres ? "child_key collate \"C\"" : "child_key";
+            boolean first = range.after().compareTo(range.prefix()) < 0;
+            // H2 compares UTF-16 units, and the other databases compare code points.
+            String last = range.prefix() + ((session.dialect() == Dialect.H2) ? "\uffff\uffff"
+                    : Character.toString(Character.MAX_CODE_POINT).repeat(2));
+            return session.query(
+                    new Sql(postgres ? "set local enable_sort = off; " : "").add(select(content))
+                        .add(" and " + key + (first ? " >= ?" : " > ?") + " and " + key + " < ?",
+                                first ? range.prefix() : range.after(), last)
+                        .add(" and (content is not null or alarm_at is not null) order by "
+                                + (postgres ? "" : "hub_id, ") + key + " limit " + range.limit()),
+                    JdbcEntityCatalog::read);
+        });
+    }
+
+    /**
+     * The time is not a condition of the query, because that could scan the whole table
+     * at once.
+     */
+    @Override
+    public List<Listed> listForExpiry(Range range, long writtenBefore) {
+        if (!this.migrated) {
+            throw new NotStoredException(TransactionalStore.NOT_INSTALLED);
+        }
+        List<Listed> page = page(range, "null");
+        long now = this.clock.millis();
+        this.executor.execute((session) -> {
+            for (List<ChildKey> part : session
+                .split(page.stream().filter((row) -> row.writtenAt() == 0).map(Listed::key).toList(), (_) -> 0)) {
+                update(session, new Sql("written_at = ?", now), part);
+            }
+            return true;
+        });
+        return page.stream()
+            .map((row) -> (row.writtenAt() == 0) ? new Listed(row.key(), null, row.alarm(), now, null) : row)
+            .toList();
+    }
+
+    @Override
+    public void recordError(ChildKey key, String error) {
+        if (this.migrated) {
+            this.executor.execute((session) -> update(session, new Sql("last_error = ?", JdbcMessageStore.text(error)),
+                    List.of(key)));
+        }
+    }
+
+    private int update(SqlSession session, Sql assignment, List<ChildKey> keys) throws SQLException {
+        Sql where = new Sql(" where hub_id = ?", this.hubId).andKeyIn(keys);
+        session.requireUnlocked(this.table, where);
+        return session.update(
+                new Sql("update " + session.dialect().byPrimaryKey(this.table) + " set ").add(assignment).add(where));
+    }
+
+}

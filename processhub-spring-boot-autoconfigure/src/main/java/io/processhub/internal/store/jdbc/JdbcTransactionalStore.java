@@ -1,0 +1,355 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import javax.sql.DataSource;
+
+import io.processhub.ChildKey;
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.store.ConditionalEntityStore.Expected;
+import io.processhub.internal.store.ConditionalEntityStore.Replace;
+import io.processhub.internal.store.ConditionalEntityStore.Write;
+import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StateEnvelope.Receipt;
+import io.processhub.internal.store.TransactionalStore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.dao.TransientDataAccessResourceException;
+import org.springframework.jdbc.UncategorizedSQLException;
+
+/** Commits rows of the entity, key and message tables together. */
+public final class JdbcTransactionalStore implements TransactionalStore {
+
+    private static final Logger log = EscapingLogger.of(JdbcTransactionalStore.class);
+
+    private final SqlExecutor executor;
+
+    private final JdbcEntityStore states;
+
+    private final KeyTable keys;
+
+    private final JdbcMessageStore messages;
+
+    private final String entityTable;
+
+    private final List<String> tables;
+
+    private final Set<String> otherLocations = ConcurrentHashMap.newKeySet();
+
+    private volatile String schema = "";
+
+    private final Settings settings;
+
+    /** The databases in which the hub has found its tables. */
+    private final Set<String> locations = ConcurrentHashMap.newKeySet();
+
+    /**
+     * The settings of the store.
+     *
+     * @param timeout the timeout of the hub's own statements
+     * @param idleTimeout how long a child's transaction may wait between two statements
+     */
+    public record Settings(Duration timeout, Duration idleTimeout, Duration keyRetention, InstantSource clock) {
+    }
+
+    /** Create a store. The database is not accessed yet. */
+    public JdbcTransactionalStore(DataSource database, DurableTables tables, String hubId, Settings settings) {
+        this.executor = new SqlExecutor(database, settings.timeout());
+        this.states = new JdbcEntityStore(database, tables, hubId, settings.timeout());
+        this.keys = new KeyTable(tables.prefix() + "KEY", hubId, settings.keyRetention());
+        this.messages = new JdbcMessageStore(this.executor, tables.prefix() + "MESSAGE", hubId);
+        this.entityTable = tables.entityTable();
+        this.tables = List.of(this.entityTable, this.keys.table(), tables.prefix() + "MESSAGE");
+        this.settings = settings;
+    }
+
+    @Override
+    public boolean isInstalled() {
+        return !this.locations.isEmpty();
+    }
+
+    @Override
+    public boolean checkInstalled() {
+        if (!isInstalled()) {
+            this.executor.execute((session) -> hasLastColumn(session) && locate(session));
+        }
+        return isInstalled();
+    }
+
+    private boolean locate(SqlSession session) throws SQLException {
+        this.schema = this.entityTable.contains(".") ? "" : session.query(switch (session.dialect()) {
+            case POSTGRESQL ->
+                new Sql("select relnamespace::regnamespace::text from pg_class where oid = to_regclass(?)",
+                        this.entityTable);
+            case MYSQL, MARIADB -> new Sql("select concat('`', replace(database(), '`', '``'), '`')");
+            case H2 -> new Sql("select quote_ident(current_schema)");
+        }, (row) -> row.getString(1)).getFirst() + ".";
+        return this.locations.add(session.location());
+    }
+
+    private String qualify(String sql) {
+        String qualified = sql;
+        for (String table : this.tables) {
+            qualified = qualified.replace(" " + table + " ", " " + this.schema + table + " ");
+        }
+        return qualified;
+    }
+
+    /**
+     * Look for the column that the script adds last, without causing an error in
+     * PostgreSQL's log.
+     */
+    private boolean hasLastColumn(SqlSession session) throws SQLException {
+        if (session.dialect() == Dialect.POSTGRESQL) {
+            return !session
+                .query(new Sql("select 1 from pg_attribute where attrelid = to_regclass(?) and attname = 'written_at'",
+                        this.entityTable), (_) -> true)
+                .isEmpty();
+        }
+        try {
+            // In H2, a new entity table has the column before the other tables exist.
+            return session
+                .query(new Sql("select written_at from " + String.join(", ", this.tables) + " where 1 = 0"),
+                        (_) -> true)
+                .isEmpty();
+        }
+        catch (SQLSyntaxErrorException ex) {
+            return false;
+        }
+    }
+
+    @Override
+    public Duration keyRetention() {
+        return this.settings.keyRetention();
+    }
+
+    @Override
+    public EntityCatalog catalog() {
+        return new JdbcEntityCatalog(this.executor, this.entityTable, this.keys.hubId(), isInstalled(),
+                this.settings.clock());
+    }
+
+    @Override
+    public MessageStore messages() {
+        return this.messages;
+    }
+
+    @Override
+    public Map<KeyId, Receipt> findKeys(Collection<KeyId> wanted) {
+        return this.executor.execute((session) -> this.keys.find(session, wanted, this.settings.clock().millis()));
+    }
+
+    @Override
+    public boolean commit(List<Commit> commits) {
+        commits.forEach(this::shrinkBeforePurge);
+        return this.executor.execute((session) -> {
+            if (writesKeysWithRows(session, commits) && commits.stream()
+                .allMatch((commit) -> commit.attachments().messages().isEmpty() && !commit.attachments().purge())) {
+                return apply(session, commits);
+            }
+            session.begin();
+            boolean applied = apply(session, commits);
+            if (applied) {
+                session.commit();
+            }
+            return applied;
+        });
+    }
+
+    /**
+     * A child with very many keys could not be deleted within the timeout of one
+     * transaction.
+     */
+    private void shrinkBeforePurge(Commit commit) {
+        boolean more = commit.attachments().purge();
+        while (more && commit.write() instanceof Replace write) {
+            more = this.executor.inTransaction((session) -> this.states.lock(session, write.key(), write.expected())
+                    && this.keys.shrink(session, write.key()));
+        }
+    }
+
+    private boolean apply(SqlSession session, List<Commit> commits) throws SQLException {
+        List<Write> writes = new ArrayList<>();
+        Map<KeyId, Receipt> receipts = new LinkedHashMap<>();
+        List<MessageChange> changes = new ArrayList<>();
+        for (Commit commit : commits) {
+            Write write = commit.write();
+            if (write != null) {
+                writes.add(write);
+                commit.attachments()
+                    .receipts()
+                    .forEach((key, receipt) -> receipts.put(new KeyId(write.key(), key), receipt));
+            }
+            changes.addAll(commit.attachments().messages());
+        }
+        boolean written = writesKeysWithRows(session, commits) ? writeTogether(session, writes, receipts)
+                : writeInTurn(session, writes, receipts);
+        if (!written || !this.messages.apply(session, changes)) {
+            return false;
+        }
+        for (Commit commit : commits) {
+            if (commit.attachments().purge() && commit.child() != null && commit.write() != null) {
+                // The keys of a stopped child are left to expire, because its next start
+                // gets another row.
+                if (commit.write() instanceof Replace write) {
+                    this.keys.deleteAll(session, write.key());
+                }
+                this.messages.deleteOwn(session, commit.child(), commit.write().key());
+            }
+        }
+        return true;
+    }
+
+    private static boolean writesKeysWithRows(SqlSession session, List<Commit> commits) {
+        return session.dialect() == Dialect.POSTGRESQL
+                && commits.stream().allMatch((commit) -> commit.write() instanceof Replace)
+                && commits.stream().anyMatch((commit) -> !commit.attachments().receipts().isEmpty());
+    }
+
+    private boolean writeTogether(SqlSession session, List<Write> writes, Map<KeyId, Receipt> receipts)
+            throws SQLException {
+        List<Replace> rows = writes.stream()
+            .map(Replace.class::cast)
+            .sorted(Comparator.comparing(Replace::key))
+            .toList();
+        return session
+            .update(PostgresEntitySql.replaceWithKeys(this.entityTable, rows, this.keys, receipts),
+                    (count) -> count.getInt(1))
+            .getFirst() == rows.size();
+    }
+
+    private boolean writeInTurn(SqlSession session, List<Write> writes, Map<KeyId, Receipt> receipts)
+            throws SQLException {
+        for (List<Write> part : JdbcEntityStore.statements(session, writes)) {
+            if (!this.states.apply(session, part)) {
+                return false;
+            }
+        }
+        this.keys.put(session, receipts);
+        return true;
+    }
+
+    @Override
+    public boolean revoke(Replace write) {
+        return this.executor.execute((session) -> this.states.skip(session, write));
+    }
+
+    @Override
+    public boolean purgeExpired() {
+        long now = this.settings.clock().millis();
+        boolean moreKeys = this.executor.execute((session) -> this.keys.purge(session, now));
+        return this.executor.execute((session) -> this.messages.purge(session, now - keyRetention().toMillis()))
+                || moreKeys;
+    }
+
+    @Override
+    public @Nullable SharedTransaction join(Connection connection) {
+        try {
+            return (!connection.getAutoCommit() && isHubDatabase(SqlSession.locationOf(connection)))
+                    ? new Shared(SqlSession.within(connection, this.settings.timeout(), this::qualify)) : null;
+        }
+        catch (SQLException ex) {
+            throw translate(ex);
+        }
+    }
+
+    /** A refreshed {@code DataSource} may have moved the hub to a new address. */
+    private boolean isHubDatabase(String location) {
+        if (isInstalled() && !this.locations.contains(location) && !this.otherLocations.contains(location)) {
+            this.locations.add(this.executor.execute(SqlSession::location));
+            this.otherLocations.add(location);
+        }
+        return this.locations.contains(location);
+    }
+
+    private static RuntimeException translate(SQLException failure) {
+        String task = "Writing to the ProcessHub tables";
+        return (SqlFailure.of(failure) == SqlFailure.REJECTED) ? new UncategorizedSQLException(task, null, failure)
+                : new TransientDataAccessResourceException(task + " failed: " + failure.getMessage(), failure);
+    }
+
+    private final class Shared implements SharedTransaction {
+
+        private final SqlSession session;
+
+        Shared(SqlSession session) {
+            this.session = session;
+        }
+
+        private boolean run(SqlExecutor.Work<Boolean> work) {
+            try {
+                return work.run(this.session);
+            }
+            catch (SQLException ex) {
+                throw translate(ex);
+            }
+        }
+
+        @Override
+        public void limitIdleTime(Duration atLeast) {
+            run((sql) -> {
+                sql.limitIdleTime(
+                        Collections.max(List.of(atLeast, JdbcTransactionalStore.this.settings.idleTimeout())));
+                return true;
+            });
+        }
+
+        @Override
+        public boolean lock(ChildKey row, Expected expected) {
+            return run((sql) -> {
+                sql.prepareToEnd();
+                return JdbcTransactionalStore.this.states.lock(sql, row, expected);
+            });
+        }
+
+        @Override
+        public boolean write(Commit commit) {
+            return run((sql) -> {
+                sql.prepareToEnd();
+                return apply(sql, List.of(commit));
+            });
+        }
+
+        @Override
+        public void add(MessageChange change) {
+            run((sql) -> JdbcTransactionalStore.this.messages.apply(sql, List.of(change)));
+        }
+
+        @Override
+        public void commitLateChanges() {
+            run((sql) -> {
+                sql.commit();
+                return true;
+            });
+        }
+
+        @Override
+        public void release() {
+            try {
+                this.session.restoreIdleTime();
+            }
+            catch (SQLException ex) {
+                log.debug("Failed to restore the idle timeout of a broken connection.", ex);
+            }
+        }
+
+    }
+
+}

@@ -1,0 +1,98 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.store.StateEnvelope.Receipt;
+import io.processhub.internal.store.TransactionalStore.KeyId;
+
+/**
+ * The table of idempotency keys, with one row each. A row's ID is a hash of the child
+ * followed by a hash of the key, so the keys of a child are adjacent.
+ */
+record KeyTable(String table, String hubId, Duration retention) {
+
+    private static final List<String> COLUMNS = List.of("id", "hub_id", "arguments", "reply", "received_at");
+
+    private static final int PURGE_SIZE = 1000;
+
+    String id(KeyId key) {
+        return TextDigest.hex(this.hubId, key.row().value()) + TextDigest.hex(key.key());
+    }
+
+    Map<KeyId, Receipt> find(SqlSession session, Collection<KeyId> keys, long now) throws SQLException {
+        Map<String, KeyId> byId = new HashMap<>();
+        keys.forEach((key) -> byId.put(id(key), key));
+        Map<KeyId, Receipt> found = new HashMap<>();
+        String select = "select id, received_at, reply, arguments from " + this.table + " where ";
+        Sql query = (session.dialect() == Dialect.POSTGRESQL)
+                ? new Sql(PostgresEntitySql.CACHED_PLAN + select + "id = any(?::text[])",
+                        (Object) byId.keySet().toArray(String[]::new))
+                : new Sql(select).in("id", List.copyOf(byId.keySet()));
+        session
+            .query(query,
+                    (row) -> Map.entry(Objects.requireNonNull(byId.get(row.getString(1))),
+                            new Receipt(0, row.getLong(2), row.getBytes(3), null, row.getLong(4))))
+            .forEach((row) -> found.put(row.getKey(), row.getValue()));
+        found.values().removeIf((receipt) -> receipt.receivedAt() < now - this.retention.toMillis());
+        return found;
+    }
+
+    void put(SqlSession session, Map<KeyId, Receipt> keys) throws SQLException {
+        for (List<Map.Entry<KeyId, Receipt>> part : session.split(keys.entrySet(), (key) -> key.getValue().size())) {
+            session
+                .update(session.dialect()
+                    .upsert(this.table, COLUMNS, part.stream()
+                        .map((key) -> List.of(id(key.getKey()), this.hubId, key.getValue().arguments(),
+                                Sql.nullable(key.getValue().reply(), Types.VARBINARY), key.getValue().receivedAt()))
+                        .toList()));
+        }
+    }
+
+    private Sql whereChild(ChildKey row) {
+        return new Sql(" where id between ? and ?", id(new KeyId(row, new UUID(0, 0))),
+                id(new KeyId(row, new UUID(-1, -1))));
+    }
+
+    /**
+     * Delete some keys of a child if it has too many for one transaction, and return
+     * whether it had.
+     */
+    boolean shrink(SqlSession session, ChildKey row) throws SQLException {
+        List<String> last = session.query(new Sql("select id from " + this.table).add(whereChild(row))
+            .add(" order by id limit 1 offset " + 10 * PURGE_SIZE), (found) -> found.getString(1));
+        return !last.isEmpty() && session.update(
+                session.dialect().deleteFrom(this.table).add(whereChild(row)).add(" and id < ?", last.getFirst())) > 0;
+    }
+
+    void deleteAll(SqlSession session, ChildKey row) throws SQLException {
+        session.update(session.dialect().deleteFrom(this.table).add(whereChild(row)));
+    }
+
+    /** Delete some expired keys, and return whether more may remain. */
+    boolean purge(SqlSession session, long now) throws SQLException {
+        long before = now - this.retention.toMillis();
+        List<String> ids = session.query(new Sql(
+                "select id from " + this.table
+                        + " where hub_id = ? and received_at < ? order by hub_id, received_at limit " + PURGE_SIZE,
+                this.hubId, before), (row) -> row.getString(1));
+        if (!ids.isEmpty()) {
+            // The addition keeps the database from choosing the index on the time.
+            session.update(session.dialect()
+                .deleteFrom(this.table)
+                .add(" where received_at + 0 < ? and ", before)
+                .in("id", ids));
+        }
+        return ids.size() == PURGE_SIZE;
+    }
+
+}

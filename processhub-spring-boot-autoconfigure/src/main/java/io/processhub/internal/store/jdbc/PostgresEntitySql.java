@@ -1,0 +1,101 @@
+package io.processhub.internal.store.jdbc;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.store.ConditionalEntityStore.Replace;
+import io.processhub.internal.store.StateEnvelope.Receipt;
+import io.processhub.internal.store.TransactionalStore.KeyId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * PostgreSQL's statements for many rows of the entity table. They take each column as an
+ * array, so that one prepared statement serves every number of rows.
+ */
+final class PostgresEntitySql {
+
+    /**
+     * Without this setting, a statement is planned again for the length of each array.
+     */
+    static final String CACHED_PLAN = "set local plan_cache_mode = force_generic_plan; ";
+
+    private PostgresEntitySql() {
+    }
+
+    /**
+     * The comparison of the keys leaves another entity's row alone if the column ignores
+     * case.
+     */
+    static Sql raiseEpochs(String table, String hubId, List<ChildKey> keys, Map<ChildKey, Long> epochs, long version) {
+        return new Sql(CACHED_PLAN + "insert into " + table
+                + " as e (hub_id, child_key, epoch, version) select ?, child_key, epoch, ?"
+                + " from unnest(?::text[], ?::bigint[]) s (child_key, epoch) on conflict (hub_id, child_key)"
+                + " do update set epoch = excluded.epoch, version = excluded.version where e.epoch < excluded.epoch"
+                + " and e.child_key::text = excluded.child_key::text collate \"C\" returning "
+                + JdbcEntityStore.COLUMNS, hubId, version, keys.stream().map(ChildKey::value).toArray(String[]::new),
+                numbers(keys, epochs::get));
+    }
+
+    static Sql replace(String table, String hubId, List<Replace> rows) {
+        return new Sql(CACHED_PLAN).add(upsert(table, hubId, rows));
+    }
+
+    /**
+     * Replace rows, store the idempotency keys of those that were replaced, and select
+     * their number.
+     */
+    static Sql replaceWithKeys(String table, List<Replace> rows, KeyTable keyTable, Map<KeyId, Receipt> keys) {
+        List<Receipt> receipts = List.copyOf(keys.values());
+        return new Sql(CACHED_PLAN + "with written as (").add(upsert(table, keyTable.hubId(), rows))
+            .add(" returning e.child_key), keyed as (insert into " + keyTable.table()
+                    + " (id, hub_id, arguments, reply, received_at) select id, ?, arguments, reply, received_at",
+                    keyTable.hubId())
+            .add(" from unnest(?::text[], ?::text[], ?::bigint[], ?::bytea[], ?::bigint[])",
+                    keys.keySet().stream().map((key) -> key.row().value()).toArray(String[]::new),
+                    keys.keySet().stream().map(keyTable::id).toArray(String[]::new),
+                    numbers(receipts, Receipt::arguments),
+                    receipts.stream().map((receipt) -> receipt.reply()).toArray(byte[][]::new),
+                    numbers(receipts, Receipt::receivedAt))
+            .add(" k (child_key, id, arguments, reply, received_at) where child_key in (select child_key from written)"
+                    + " on conflict (id) do update set arguments = excluded.arguments, reply = excluded.reply,"
+                    + " received_at = excluded.received_at) select count(*) from written");
+    }
+
+    /**
+     * Build an upsert that never inserts, because it selects only rows that it has
+     * locked. Unlike an update with a join, it looks up each row by its key whatever the
+     * table's statistics are. A table from before the column of the write time existed
+     * gets none.
+     */
+    private static Sql upsert(String table, String hubId, List<Replace> rows) {
+        boolean timed = rows.stream().anyMatch((row) -> row.writtenAt() != 0);
+        String columns = JdbcEntityStore.COLUMNS + (timed ? ", written_at" : "");
+        return new Sql("insert into " + table + " as e (" + columns + ") select " + columns)
+            .add(" from unnest(?::text[], ?::bytea[]",
+                    rows.stream().map((row) -> row.key().value()).toArray(String[]::new),
+                    rows.stream().map((row) -> row.entry().content()).toArray(byte[][]::new))
+            .add(", ?::bigint[]".repeat(7), numbers(rows, (row) -> row.entry().epoch()),
+                    numbers(rows, (row) -> row.entry().version()),
+                    numbers(rows, (row) -> (row.entry().alarm() != null) ? row.entry().alarm().toEpochMilli() : null),
+                    numbers(rows, (row) -> (row.writtenAt() != 0) ? row.writtenAt() : null),
+                    numbers(rows, (row) -> row.expected().epoch()), numbers(rows, (row) -> row.expected().minVersion()),
+                    numbers(rows, (row) -> row.expected().maxVersion()))
+            .add(") s (child_key, content, epoch, version, alarm_at, written_at, old_epoch, min_version, max_version),"
+                    + " lateral (select hub_id from " + table + " t where t.hub_id = ? and t.child_key = s.child_key"
+                    + " and t.epoch = s.old_epoch and t.version between s.min_version and s.max_version"
+                    + " for no key update) matched on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
+                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at", hubId)
+            .add(timed ? ", written_at = coalesce(excluded.written_at, e.written_at)" : "");
+    }
+
+    private static <T> Object numbers(List<T> rows, Function<T, @Nullable Long> column) {
+        @Nullable Long[] values = new Long[rows.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = column.apply(rows.get(i));
+        }
+        return values;
+    }
+
+}

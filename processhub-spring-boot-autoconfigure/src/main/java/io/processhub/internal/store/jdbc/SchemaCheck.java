@@ -1,0 +1,91 @@
+package io.processhub.internal.store.jdbc;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import javax.sql.DataSource;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.runtime.NotStoredException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.util.StringUtils;
+
+/** Inspects existing tables without blocking writes, and reports how to repair them. */
+public final class SchemaCheck {
+
+    static final String COLLISION = "the table's collation treats this ID and another one as equal."
+            + " Run the 'alter table' statement that the hub logged at startup.";
+
+    private static final Logger log = EscapingLogger.of(SchemaCheck.class);
+
+    /** The collations that distinguish case, accents and trailing spaces. */
+    private static final Set<String> EXACT = Set.of("utf8mb4_0900_bin", "utf8mb4_nopad_bin");
+
+    private SchemaCheck() {
+    }
+
+    /** Log an error if a table treats different IDs as equal. */
+    public static void reportCollation(DataSource database, String table) {
+        if (!Dialect.of(database).isMySqlFamily()) {
+            return;
+        }
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        for (Map<String, @Nullable Object> column : jdbc
+            .queryForList("show full columns from " + table + " where Field in ('hub_id', 'child_key')")) {
+            if (column.get("Collation") instanceof String collation && !EXACT.contains(collation)) {
+                boolean mariaDb = String.valueOf(jdbc.queryForObject("select version()", String.class))
+                    .contains("MariaDB");
+                log.error(
+                        "The table {} has the collation {}, which treats different IDs as equal. Of two such children, only"
+                                + " the first can be stored. Repair the table with: alter table {} convert to character set utf8mb4 collate {};",
+                        table, collation, table, mariaDb ? "utf8mb4_nopad_bin" : "utf8mb4_0900_bin");
+                return;
+            }
+        }
+    }
+
+    /**
+     * Return the key of a row that a query has returned.
+     * @throws NotStoredException if the row belongs to a child that was not requested
+     */
+    public static ChildKey requireRequested(String stored, List<ChildKey> requested) {
+        ChildKey key = ChildKey.of(stored);
+        if (!requested.contains(key)) {
+            throw new NotStoredException("The database returned the row of another child, because " + COLLISION);
+        }
+        return key;
+    }
+
+    /** Log a warning if the entity table has no index for finding due alarms. */
+    public static void reportAlarmIndex(DataSource database, String table) {
+        if (!hasAlarmIndex(database, table)) {
+            log.warn(
+                    "The table {} has no index on alarm_at, so each poll for due alarms reads all entities."
+                            + " Create it with: create index {}{}_ALARM on {} (hub_id, alarm_at);",
+                    table, (Dialect.of(database) == Dialect.POSTGRESQL) ? "concurrently " : "",
+                    StringUtils.unqualify(table), table);
+        }
+    }
+
+    public static boolean hasAlarmIndex(DataSource database, String table) {
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        int dot = table.indexOf('.');
+        List<?> found = switch (Dialect.of(database)) {
+            case POSTGRESQL -> jdbc
+                .queryForList("select 1 from pg_index join pg_attribute on attrelid = indrelid and attnum = any(indkey)"
+                        + " where indrelid = to_regclass(?) and attname = 'alarm_at'", table);
+            case MYSQL, MARIADB -> jdbc.queryForList("show index from " + table + " where Column_name = 'alarm_at'");
+            case H2 ->
+                jdbc.queryForList("select 1 from INFORMATION_SCHEMA.INDEX_COLUMNS where upper(COLUMN_NAME) = 'ALARM_AT'"
+                        + " and upper(TABLE_NAME) = upper(?) and upper(TABLE_SCHEMA) = upper(coalesce(nullif(?, ''), current_schema))",
+                        table.substring(dot + 1), table.substring(0, Math.max(dot, 0)));
+        };
+        return !found.isEmpty();
+    }
+
+}

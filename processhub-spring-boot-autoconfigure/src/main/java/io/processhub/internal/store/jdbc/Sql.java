@@ -1,0 +1,76 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+
+import io.processhub.ChildKey;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the text of a statement together with its parameters. */
+public final class Sql {
+
+    private final StringBuilder text = new StringBuilder();
+
+    private final List<Object> parameters = new ArrayList<>();
+
+    private record Null(int type) {
+    }
+
+    public Sql(String text, Object... parameters) {
+        add(text, parameters);
+    }
+
+    /** Return a parameter for a value that may be null, given its {@link Types} code. */
+    public static Object nullable(@Nullable Object value, int type) {
+        return (value != null) ? value : new Null(type);
+    }
+
+    public Sql add(String text, Object... parameters) {
+        this.text.append(text);
+        Collections.addAll(this.parameters, parameters);
+        return this;
+    }
+
+    public Sql add(Sql part) {
+        return add(part.text(), part.parameters.toArray());
+    }
+
+    /** Append the same text for each row, with that row's parameters. */
+    public <T> Sql each(List<T> rows, String text, String separator, Function<T, List<?>> parameters) {
+        for (int i = 0; i < rows.size(); i++) {
+            add((i == 0) ? text : separator + text, parameters.apply(rows.get(i)).toArray());
+        }
+        return this;
+    }
+
+    /** Append a condition that selects the rows of the given children. */
+    public Sql andKeyIn(List<ChildKey> keys) {
+        return add(" and child_key in (").each(keys, "?", ", ", (key) -> List.of(key.value())).add(")");
+    }
+
+    /** Append a condition that a column has one of the given values. */
+    Sql in(String column, List<String> values) {
+        return add(column + " in (").each(values, "?", ", ", List::of).add(")");
+    }
+
+    String text() {
+        return this.text.toString();
+    }
+
+    void bind(PreparedStatement statement) throws SQLException {
+        int index = 0;
+        for (Object parameter : this.parameters) {
+            switch (parameter) {
+                case Null absent -> statement.setNull(++index, absent.type());
+                case byte[] bytes -> statement.setBytes(++index, bytes);
+                default -> statement.setObject(++index, parameter);
+            }
+        }
+    }
+
+}

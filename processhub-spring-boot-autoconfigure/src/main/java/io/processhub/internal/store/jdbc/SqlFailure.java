@@ -1,0 +1,55 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTimeoutException;
+import java.util.Objects;
+import java.util.Set;
+
+/** The kinds of database errors that the stores handle differently. */
+enum SqlFailure {
+
+    /** Another transaction has locked or changed a row. A retry may succeed. */
+    CONFLICT,
+
+    /** The database has rejected the statement. */
+    REJECTED,
+
+    /** The session is read-only. A new connection may reach a writable server. */
+    READ_ONLY,
+
+    /**
+     * The connection is broken or has timed out. The statement may have been executed.
+     */
+    UNAVAILABLE;
+
+    /**
+     * Serialization failure, deadlock, lock timeout, duplicate key, and H2's variants.
+     */
+    private static final Set<String> CONFLICT_STATES = Set.of("40001", "40P01", "55P03", "23505", "HYT00", "90131");
+
+    /** Duplicate key, lock timeout, deadlock and NOWAIT in MySQL and MariaDB. */
+    private static final Set<Integer> CONFLICT_CODES = Set.of(1062, 1205, 1213, 3572);
+
+    private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1792, 1836);
+
+    static SqlFailure of(SQLException failure) {
+        String state = Objects.requireNonNullElse(failure.getSQLState(), "08");
+        if (CONFLICT_STATES.contains(state) || CONFLICT_CODES.contains(failure.getErrorCode())) {
+            return CONFLICT;
+        }
+        if (state.equals("25006") || READ_ONLY_CODES.contains(failure.getErrorCode())) {
+            return READ_ONLY;
+        }
+        boolean unavailable = state.startsWith("08") || state.startsWith("57P") || state.equals("70100")
+                || failure instanceof SQLRecoverableException || failure instanceof SQLNonTransientConnectionException
+                || failure instanceof SQLTimeoutException;
+        return unavailable ? UNAVAILABLE : REJECTED;
+    }
+
+    static boolean isDuplicateKey(SQLException failure) {
+        return "23505".equals(failure.getSQLState()) || failure.getErrorCode() == 1062;
+    }
+
+}

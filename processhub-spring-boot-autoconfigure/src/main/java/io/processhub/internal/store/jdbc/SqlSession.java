@@ -1,0 +1,303 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes statements on a borrowed connection, each in one round trip. Unless
+ * {@link #begin} is called, the database commits each statement by itself, so a member
+ * that freezes leaves no lock behind. Used by one thread.
+ */
+public final class SqlSession {
+
+    private static final int MAX_ROWS = 100;
+
+    /** Stays below MariaDB's default packet limit even if every byte is escaped. */
+    private static final int MAX_BYTES = 4 << 20;
+
+    private static final Pattern URL_OPTIONS = Pattern.compile("[?;].*");
+
+    private final Connection connection;
+
+    private final Dialect dialect;
+
+    private final Duration timeout;
+
+    private final CommitGuard guard;
+
+    private boolean inTransaction;
+
+    private boolean shared;
+
+    /**
+     * Adds the hub's schema to the table names, because the application may have selected
+     * another.
+     */
+    private UnaryOperator<String> qualifier = UnaryOperator.identity();
+
+    private boolean idleLimited;
+
+    /** Settings to send to PostgreSQL together with the next statement. */
+    private String settings = "";
+
+    /** Reads one row of a result. */
+    public interface RowReader<T> {
+
+        T read(ResultSet row) throws SQLException;
+
+    }
+
+    /** A request that makes changes permanent. Returns its update count. */
+    interface Commit {
+
+        int send() throws SQLException;
+
+    }
+
+    /** Sends a commit unless the caller has timed out. */
+    interface CommitGuard {
+
+        int commit(Commit commit) throws SQLException;
+
+    }
+
+    /** Create a session on a connection in auto-commit mode. */
+    SqlSession(Connection connection, Dialect dialect, Duration timeout, CommitGuard guard) {
+        this.connection = connection;
+        this.dialect = dialect;
+        this.timeout = timeout;
+        this.guard = guard;
+    }
+
+    /** Create a session within a transaction that the application commits. */
+    static SqlSession within(Connection connection, Duration timeout, UnaryOperator<String> qualifier)
+            throws SQLException {
+        SqlSession session = new SqlSession(connection, Dialect.of(connection), timeout, Commit::send);
+        session.inTransaction = true;
+        session.shared = true;
+        session.qualifier = qualifier;
+        return session;
+    }
+
+    /**
+     * Return whether the transaction is the application's, so that a conflict cannot be
+     * retried.
+     */
+    boolean isShared() {
+        return this.shared;
+    }
+
+    /** Identify the database, independently of the user and the driver's options. */
+    static String locationOf(Connection connection) throws SQLException {
+        return URL_OPTIONS.matcher(String.valueOf(connection.getMetaData().getURL())).replaceFirst("");
+    }
+
+    String location() throws SQLException {
+        return locationOf(this.connection);
+    }
+
+    public Dialect dialect() {
+        return this.dialect;
+    }
+
+    /**
+     * Divide rows into the parts that one statement each handles. H2 gets single rows,
+     * because it cannot look up a list of values in the second column of an index.
+     */
+    public <T> List<List<T>> split(Collection<T> rows, ToIntFunction<T> size) {
+        int maxRows = (this.dialect == Dialect.H2) ? 1 : MAX_ROWS;
+        List<List<T>> parts = new ArrayList<>();
+        long bytes = 0;
+        for (T row : rows) {
+            bytes += size.applyAsInt(row);
+            if (parts.isEmpty() || parts.getLast().size() == maxRows || bytes > MAX_BYTES) {
+                parts.add(new ArrayList<>());
+                bytes = size.applyAsInt(row);
+            }
+            parts.getLast().add(row);
+        }
+        return parts;
+    }
+
+    public <T> List<T> query(Sql sql, RowReader<T> reader) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        execute(sql, (row) -> rows.add(reader.read(row)));
+        return rows;
+    }
+
+    /** Execute a statement that changes rows, and return their number. */
+    public int update(Sql sql) throws SQLException {
+        return this.inTransaction ? execute(sql, null) : this.guard.commit(() -> execute(sql, null));
+    }
+
+    /** Execute a statement that changes rows, and read the rows that it returns. */
+    <T> List<T> update(Sql sql, RowReader<T> reader) throws SQLException {
+        List<T> rows = new ArrayList<>();
+        Commit statement = () -> execute(sql, (row) -> rows.add(reader.read(row)));
+        var _ = this.inTransaction ? statement.send() : this.guard.commit(statement);
+        return rows;
+    }
+
+    /**
+     * Fail if another transaction has locked one of the rows. A write would wait for that
+     * lock and occupy a connection. PostgreSQL needs no check, because its lock timeout
+     * can be short enough.
+     */
+    public void requireUnlocked(String table, Sql where) throws SQLException {
+        if (this.dialect != Dialect.POSTGRESQL && !this.shared) {
+            query(new Sql("select 1 from " + this.dialect.byPrimaryKey(table)).add(where).add(" for update nowait"),
+                    (_) -> true);
+        }
+    }
+
+    private int execute(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
+        // The PostgreSQL driver sends all parts together, including the commit.
+        boolean wrapped = this.dialect == Dialect.POSTGRESQL && !this.inTransaction;
+        String text = wrapped
+                ? "begin isolation level read committed; " + postgresSettings() + "; " + sql.text() + "; commit"
+                : this.settings + this.qualifier.apply(sql.text());
+        this.settings = "";
+        try (PreparedStatement statement = this.connection.prepareStatement(text)) {
+            if (this.dialect.isMySqlFamily()) {
+                statement.setQueryTimeout(timeoutSeconds());
+            }
+            sql.bind(statement);
+            if (reader == null && this.dialect != Dialect.POSTGRESQL) {
+                // With execute(), the MySQL driver would first query whether the session
+                // is read-only.
+                return statement.executeUpdate();
+            }
+            int count = 0;
+            for (boolean hasRows = statement.execute(); hasRows
+                    || statement.getUpdateCount() >= 0; hasRows = statement.getMoreResults()) {
+                if (hasRows && reader != null) {
+                    try (ResultSet rows = statement.getResultSet()) {
+                        while (rows.next()) {
+                            reader.read(rows);
+                        }
+                    }
+                }
+                else {
+                    count += statement.getUpdateCount();
+                }
+            }
+            return count;
+        }
+        catch (SQLException ex) {
+            if (wrapped) {
+                try {
+                    run("rollback");
+                }
+                catch (SQLException broken) {
+                    ex.addSuppressed(broken);
+                }
+            }
+            throw ex;
+        }
+    }
+
+    /**
+     * Return the settings of one transaction. Sequential scans are disabled, because a
+     * plan that was cached for a small table stays in use while the table grows.
+     */
+    private String postgresSettings() {
+        return "set local lock_timeout = 10; set local enable_seqscan = off; set local statement_timeout = "
+                + this.timeout.toMillis();
+    }
+
+    private int timeoutSeconds() {
+        return (int) this.timeout.plusMillis(999).toSeconds();
+    }
+
+    /**
+     * Begin a transaction that the database ends, releasing its locks, if this member is
+     * silent for the timeout. H2 has no such setting.
+     */
+    void begin() throws SQLException {
+        if (this.dialect.isMySqlFamily()) {
+            limitIdleTime(this.timeout);
+        }
+        this.inTransaction = true;
+        this.connection.setAutoCommit(false);
+        if (this.dialect == Dialect.POSTGRESQL) {
+            this.settings = "set transaction isolation level read committed; " + postgresSettings() + "; "
+                    + postgresIdleLimit(this.timeout) + "; ";
+        }
+        else if (this.dialect.isMySqlFamily()) {
+            // The default level would also lock the gaps between rows.
+            run("set transaction isolation level read committed");
+        }
+    }
+
+    /**
+     * Make the database end the current transaction if this member is silent for the
+     * given time.
+     */
+    void limitIdleTime(Duration limit) throws SQLException {
+        if (this.dialect.isMySqlFamily()) {
+            long seconds = limit.plusMillis(999).toSeconds();
+            run("set @processhub_wait = @@session.wait_timeout, @processhub_read = @@session.net_read_timeout, session wait_timeout = "
+                    + seconds + ", session net_read_timeout = " + seconds);
+            this.idleLimited = true;
+        }
+        else if (this.dialect == Dialect.POSTGRESQL) {
+            run(postgresIdleLimit(limit));
+        }
+    }
+
+    private static String postgresIdleLimit(Duration limit) {
+        return "set local idle_in_transaction_session_timeout = " + limit.toMillis();
+    }
+
+    void restoreIdleTime() throws SQLException {
+        if (this.idleLimited) {
+            run("set session wait_timeout = @processhub_wait, session net_read_timeout = @processhub_read");
+        }
+    }
+
+    /** Apply the hub's settings to the rest of the application's transaction. */
+    void prepareToEnd() throws SQLException {
+        if (this.idleLimited) {
+            run("set session wait_timeout = " + timeoutSeconds());
+        }
+        if (this.dialect == Dialect.POSTGRESQL) {
+            this.settings = "set local enable_seqscan = off; set local lock_timeout = " + this.timeout.toMillis() + "; "
+                    + postgresIdleLimit(this.timeout) + "; ";
+        }
+    }
+
+    void commit() throws SQLException {
+        this.guard.commit(() -> {
+            this.connection.commit();
+            return 0;
+        });
+    }
+
+    /** Roll back what is not committed, and restore the settings of the connection. */
+    void reset() throws SQLException {
+        if (this.inTransaction) {
+            this.connection.rollback();
+            this.connection.setAutoCommit(true);
+            restoreIdleTime();
+        }
+    }
+
+    private void run(String command) throws SQLException {
+        try (Statement statement = this.connection.createStatement()) {
+            statement.execute(command);
+        }
+    }
+
+}

@@ -1,0 +1,129 @@
+package io.processhub.internal.transaction;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+
+/**
+ * Listens to the application's transaction managers, so that a child's transactions
+ * include its state. It also ends the wait for a connection if no child has obtained one
+ * for some time, because the callers that wait for the children may be holding all of
+ * them.
+ */
+public final class TransactionManagerObserver implements BeanPostProcessor, PriorityOrdered {
+
+    private static final Duration MAX_STALL = Duration.ofSeconds(3);
+
+    private static final Executor TIMER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof ConfigurableTransactionManager manager && bean instanceof PlatformTransactionManager) {
+            // The application may have set an immutable collection.
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            listeners.add(new Listener());
+            manager.setTransactionExecutionListeners(listeners);
+        }
+        return bean;
+    }
+
+    private static final class Listener implements TransactionExecutionListener {
+
+        /** When each thread began to wait for a connection. */
+        private final Map<Thread, Long> waiting = new HashMap<>();
+
+        private final Set<Thread> interrupted = new HashSet<>();
+
+        private long lastBegin = System.nanoTime();
+
+        private boolean checking;
+
+        @Override
+        public void beforeBegin(TransactionExecution transaction) {
+            UnitOfWork unit = UnitOfWork.current();
+            if (unit != null && unit.isCall() && unit.isFenced()) {
+                beginWait();
+            }
+        }
+
+        private synchronized void beginWait() {
+            this.waiting.put(Thread.currentThread(), System.nanoTime());
+            if (!this.checking) {
+                check();
+            }
+        }
+
+        private synchronized void check() {
+            long now = System.nanoTime();
+            this.waiting.forEach((thread, since) -> {
+                if (Math.min(now - since, now - this.lastBegin) > MAX_STALL.toNanos()
+                        && thread.getState() != Thread.State.RUNNABLE && this.interrupted.add(thread)) {
+                    thread.interrupt();
+                }
+            });
+            this.checking = !this.waiting.isEmpty();
+            if (this.checking) {
+                TIMER.execute(this::check);
+            }
+        }
+
+        /** End the current thread's wait, and return whether it was interrupted. */
+        private synchronized boolean endWait(boolean begun) {
+            this.waiting.remove(Thread.currentThread());
+            this.lastBegin = begun ? System.nanoTime() : this.lastBegin;
+            return this.interrupted.remove(Thread.currentThread());
+        }
+
+        @Override
+        public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            ChildState child = UnitOfWork.currentChild();
+            if (child == null) {
+                return;
+            }
+            if (endWait(failure == null)) {
+                Thread.interrupted();
+                if (failure != null) {
+                    throw new CannotCreateTransactionException("No child has obtained a database connection for "
+                            + MAX_STALL.toSeconds()
+                            + " s. The database is down, or callers hold all pooled connections while they wait."
+                            + " Call children outside transactions, or use hub.send.", failure);
+                }
+            }
+            if (failure == null && !child.isPersisted() && TransactionParticipant.isTransactionActive()) {
+                TransactionParticipant.enlist(
+                        Objects.requireNonNullElseGet(UnitOfWork.current(), () -> UnitOfWork.begin(child, null)),
+                        transaction);
+            }
+        }
+
+        @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            TransactionParticipant.committing(transaction);
+        }
+
+    }
+
+}

@@ -1,0 +1,167 @@
+package io.processhub.internal.store;
+
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.runtime.StoredState;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class StateCopyTest {
+
+    private static final ChildKey KEY = EntityKeys.of("cart", "1");
+
+    private static StateCopy open(StateCopy entry, long epoch, long now, int member, boolean leased) {
+        return StateCopy
+            .apply(new StateCommand.Open(new StateClaim(KEY, 0, epoch, new Lineage(now, 0, member, 1, leased))), entry);
+    }
+
+    /** Return the next write of the instance that has opened an entry. */
+    private static StateCommand next(StateCopy entry, int value) {
+        return new StateCommand.Save(KEY,
+                new StoredState(entry.startId(), entry.epoch(), entry.version() + 1, new byte[] { (byte) value }),
+                entry.lineage());
+    }
+
+    private static StateCopy write(StateCopy entry, int... values) {
+        StateCopy result = entry;
+        for (int value : values) {
+            result = StateCopy.apply(next(result, value), result);
+        }
+        return result;
+    }
+
+    private static StateCopy delete(StateCopy entry, long now) {
+        return StateCopy.apply(new StateCommand.Save(KEY,
+                new StoredState(0, entry.epoch(), entry.version() + 1, StateEnvelope.decode(null).encode()),
+                entry.lineage().deleted(now)), entry);
+    }
+
+    private static StateCopy merge(StateCopy one, StateCopy other) {
+        assertThat(one.merge(other)).isEqualTo(other.merge(one));
+        return one.merge(other);
+    }
+
+    private final StateCopy real = write(open(null, 5, 100, 1, false), 42);
+
+    @ParameterizedTest
+    @ValueSource(longs = { 5, 6, 2000 })
+    void instanceThatStartedEmptyLosesEvenIfItsWriteOvertakesTheMerge(long epoch) {
+        StateCopy empty = write(open(null, epoch, 200, 2, false), 1, 2, 3);
+        assertThat(List.of(merge(this.real, empty), StateCopy.apply(next(empty, 4), this.real)))
+            .allSatisfy((result) -> {
+                assertThat(result.bytes()).containsExactly(42);
+                assertThat(result.epoch()).isGreaterThan(epoch);
+                assertThat(result.discarded()).isTrue();
+            });
+    }
+
+    @Test
+    void runningInstanceContinuesItsHistoryAfterItsEntryWasLost() {
+        StateCopy merged = merge(this.real, StateCopy.apply(next(this.real, 43), null));
+        assertThat(merged.bytes()).containsExactly(43);
+        assertThat(merged.epoch()).isEqualTo(5);
+        assertThat(merged.discarded()).isFalse();
+    }
+
+    @Test
+    void underAQuorumTheLaterEpochWinsOverUnconfirmedWrites() {
+        assertThat(merge(write(this.real, 1, 2, 3), write(open(this.real, 6, 200, 2, true), 50)).bytes())
+            .containsExactly(50);
+    }
+
+    @Test
+    void stateOfAnEarlierVersionWinsOverOneThatBeganEmpty() {
+        StateCopy old = Wire.value(StateCopy.class, Wire.bytes(StoredState.class, this.real.state()));
+        assertThat(merge(old, write(open(null, 9, 200, 2, false), 1, 2)).bytes()).containsExactly(42);
+        assertThat(Wire.value(StoredState.class, Wire.bytes(StateCopy.class, this.real))).usingRecursiveComparison()
+            .isEqualTo(this.real.state());
+    }
+
+    @Test
+    void childThatAnotherClusterStartedTooKeepsItsStateButARestartedOneDoesNot() {
+        StoredState second = new StoredState(8, 900, 1, new byte[] { 1 });
+        StateCopy merged = merge(this.real, StateCopy.of(second, new Lineage(200, 0, 2, 77, false)));
+        assertThat(merged.bytes()).containsExactly(42);
+        assertThat(merged.startId()).isEqualTo(8);
+        assertThat(merge(this.real, StateCopy.of(second, new Lineage(200, 0, 2, 1, true))).bytes()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void stateOfANewStartWinsOverAnInstanceThatMissedTheStop(boolean beganEmpty) {
+        StateCopy stale = write(open(beganEmpty ? null : this.real, 2000, 150, 3, false), 1, 2);
+        StateCopy merged = merge(stale, StateCopy.of(new StoredState(8, 900, 1, new byte[] { 7 }),
+                new Lineage(200, 0, 2, 1, false).startedAs(false, 180)));
+        assertThat(merged.bytes()).containsExactly(7);
+        assertThat(merged.epoch()).isGreaterThan(2000);
+        assertThat(merged.discarded()).isFalse();
+        assertThat(merge(merged, stale).bytes()).as("after a third side has merged").containsExactly(7);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = { 0, 50 })
+    void childThatBothSidesStartedKeepsTheEarlierState(long stoppedAt) {
+        StateCopy empty = StateCopy.of(new StoredState(8, 900, 0, null),
+                new Lineage(200, 0, 2, 1, false).startedAs(false, stoppedAt));
+        assertThat(merge(this.real, empty).bytes()).containsExactly(42);
+        StateCopy merged = merge(this.real, write(empty, 1, 2));
+        assertThat(merged.bytes()).containsExactly(42);
+        assertThat(merged.discarded()).isTrue();
+    }
+
+    @Test
+    void deletionEndsEarlierHistoriesOnly() {
+        StateCopy deleted = delete(open(null, 6, 200, 2, false), 300);
+        assertThat(StateCopy.apply(new StateCommand.Forget(KEY, 6), deleted)).isSameAs(deleted);
+        StateCopy stale = write(open(this.real, 2000, 400, 1, false), 1, 2, 3);
+        assertThat(merge(deleted, stale).hasContent()).isFalse();
+        assertThat(merge(write(open(deleted, 7, 500, 2, false), 9), stale).bytes()).containsExactly(9);
+        assertThat(merge(deleted, write(open(null, 7, 500, 3, false), 8)).bytes()).containsExactly(8);
+    }
+
+    @Test
+    void removalOfAnEmptyEntityDoesNotRemoveTheRealState() {
+        assertThat(StateCopy.apply(new StateCommand.Forget(KEY, 2000), this.real)).isSameAs(this.real);
+    }
+
+    @Test
+    void repeatedCheckpointsOfAnUnchangedStateDoNotOutweighAChange() {
+        StateCopy merged = merge(write(this.real, 43), write(open(this.real, 6, 200, 2, false), 42, 42, 42));
+        assertThat(merged.bytes()).containsExactly(43);
+        assertThat(merged.discarded()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void onlyANewStartDiscardsTheStateOfAnotherStart(boolean resumed) {
+        StateCopy opened = StateCopy.apply(
+                new StateCommand.Open(
+                        new StateClaim(KEY, 8, 900, new Lineage(200, 0, 2, 1, false).startedAs(resumed, 0))),
+                this.real);
+        assertThat(opened.startId()).isEqualTo(8);
+        assertThat(opened.hasContent()).isEqualTo(resumed);
+    }
+
+    @Test
+    void newStartReportsThatItReplacesAStateUnlessAStopPrecededIt() {
+        assertThat(startAgain(this.real, 0).discarded()).isTrue();
+        assertThat(startAgain(this.real, 150).discarded()).isFalse();
+        assertThat(startAgain(open(null, 5, 100, 1, false), 0).discarded()).isFalse();
+        assertThat(startAgain(StateCopy.of(this.real.state(), Lineage.RELOADED), 0).discarded()).isFalse();
+    }
+
+    private static StateCopy startAgain(StateCopy entry, long stoppedAt) {
+        StateCommand start = new StateCommand.Open(
+                new StateClaim(KEY, 7, 6, new Lineage(200, 0, 2, 1, false).startedAs(false, stoppedAt)));
+        StateCopy response = StateCopy.apply(start, entry).responseTo(start, entry);
+        assertThat(response.bytes()).isNull();
+        return response;
+    }
+
+}

@@ -1,0 +1,150 @@
+package io.processhub.internal.store.jdbc;
+
+import java.time.Duration;
+import java.util.List;
+
+import javax.sql.DataSource;
+
+import io.processhub.ChildContext;
+import io.processhub.Handover;
+import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.store.jdbc.Notes.NoteApi;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Adds entities to a database that has the tables and the data of release 244d26c. */
+abstract class EntityMigrationContract {
+
+    private static final List<String> TABLES = List.of("PROCESSHUB_CHILD", "PROCESSHUB_STATE");
+
+    abstract DataSource database();
+
+    @Test
+    void releasedDatabaseNeedsTheEntityScriptOnlyForDurableEntities() {
+        // The wrapper prevents the application from closing the pool.
+        DataSource database = new DelegatingDataSource(database());
+        installRelease(database);
+        ApplicationContextRunner released = new ApplicationContextRunner().withUserConfiguration(Application.class)
+            .withBean(DataSource.class, () -> database)
+            .withPropertyValues(new TestCluster().properties("processhub.hub-id=uptime-monitor",
+                    "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=never",
+                    "processhub.durability.cluster-settle=100ms"));
+        released.run((context) -> assertChildrenAreIntact(context.getBean(ProcessHubTemplate.class)));
+        ApplicationContextRunner withEntities = released.withUserConfiguration(Entities.class);
+        withEntities.run((context) -> assertThat(context).getFailure()
+            .rootCause()
+            .isInstanceOf(HubStartException.class)
+            .hasMessageContaining("has durable entities, but the database has no table PROCESSHUB_ENTITY"));
+        runScript(database, Dialect.of(database).entityScript());
+        withEntities.run((context) -> {
+            ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+            assertChildrenAreIntact(hub);
+            hub.entity(NoteApi.class, "a").save("text");
+            assertThat(new JdbcTemplate(database).queryForList("select child_key from PROCESSHUB_ENTITY", String.class))
+                .containsExactly("@entity/page/a");
+        });
+    }
+
+    /** The schema scripts have not changed since the release, whose dump is of H2. */
+    private static void installRelease(DataSource database) {
+        JdbcTemplate jdbc = new JdbcTemplate(database);
+        JdbcTemplate dump = (Dialect.of(database) == Dialect.H2) ? jdbc : new JdbcTemplate(H2Databases.inMemory());
+        dump.execute("runscript from 'classpath:/released/durable-h2-244d26c.sql'");
+        if (dump == jdbc) {
+            return;
+        }
+        jdbc.execute("drop table if exists PROCESSHUB_CHILD, PROCESSHUB_STATE, PROCESSHUB_ENTITY");
+        runScript(database, Dialect.of(database).script());
+        for (String table : TABLES) {
+            dump.queryForList("select * from " + table)
+                .forEach(
+                        (row) -> jdbc.update("insert into " + table + " values (?" + ", ?".repeat(row.size() - 1) + ")",
+                                row.values().toArray()));
+        }
+    }
+
+    /** Run a script as an operator would, including the comments that MySQL executes. */
+    private static void runScript(DataSource database, String name) {
+        ResourceDatabasePopulator script = new ResourceDatabasePopulator(
+                new ClassPathResource(name, DurableTables.class));
+        script.setBlockCommentStartDelimiter("/*-");
+        script.execute(database);
+    }
+
+    private static void assertChildrenAreIntact(ProcessHubTemplate hub) {
+        await().atMost(TestApplications.LONG)
+            .untilAsserted(() -> assertThat(hub.children()).filteredOn((child) -> !child.isPending())
+                .extracting((child) -> child.key().value())
+                .containsExactlyInAnyOrder("EUR.USD", "flaky:1", "0042", "paused-one"));
+        hub.children()
+            .forEach((child) -> assertThat(hub.client(MonitorApi.class, child.key().value()).log())
+                .startsWith("17982923"));
+    }
+
+    @PlainApplication
+    @Import(Monitor.class)
+    static class Application {
+
+    }
+
+    @Import(Notes.Page.class)
+    static class Entities {
+
+    }
+
+    interface MonitorApi {
+
+        String log();
+
+    }
+
+    /** Stands in for the type in the dump, and only returns its state. */
+    @HubProcess("uptime-monitor")
+    static class Monitor implements MonitorApi, Handover<Monitor.State> {
+
+        record Args(String url, Duration interval) {
+        }
+
+        record State(String log) {
+        }
+
+        private volatile State state;
+
+        Monitor(ChildContext<Args> child) {
+            this.state = new State("no state for " + child.key());
+        }
+
+        @Override
+        public String log() {
+            return this.state.log();
+        }
+
+        @Override
+        public State exportState() {
+            return this.state;
+        }
+
+        @Override
+        public void importState(State state) {
+            this.state = state;
+        }
+
+    }
+
+}

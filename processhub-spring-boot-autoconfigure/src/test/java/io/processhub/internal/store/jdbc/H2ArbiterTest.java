@@ -1,0 +1,95 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+import javax.sql.DataSource;
+
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+class H2ArbiterTest extends ArbiterContract {
+
+    @Override
+    DataSource database() {
+        return H2Databases.inMemory();
+    }
+
+    /** A data source that blocks connection attempts until the outage ends. */
+    private static final class UnavailableDataSource extends DelegatingDataSource {
+
+        private final CompletableFuture<Void> back = new CompletableFuture<>();
+
+        private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
+
+        UnavailableDataSource(DataSource database) {
+            super(database);
+        }
+
+        @Override
+        public Connection getConnection() throws SQLException {
+            this.back.join();
+            Connection connection = super.getConnection();
+            this.connections.add(connection);
+            return connection;
+        }
+
+        long open() {
+            return this.connections.stream().filter((connection) -> {
+                try {
+                    return !connection.isClosed();
+                }
+                catch (SQLException ex) {
+                    throw new IllegalStateException(ex);
+                }
+            }).count();
+        }
+
+    }
+
+    @Test
+    void requestsDuringOutageDoNotLeakConnections() {
+        DataSource database = database();
+        DurableTables tables = new DurableTables(DurableTables.PREFIX);
+        tables.createForArbiter(database);
+        UnavailableDataSource away = new UnavailableDataSource(database);
+        JdbcArbiter arbiter = new JdbcArbiter(away, tables, "hub", Duration.ofMillis(20));
+        for (int i = 0; i < 5; i++) {
+            assertThat(arbiter.ask(new Effect.CallArbiter(-1, null, Duration.ZERO)))
+                .failsWithin(Duration.ofSeconds(10));
+        }
+        away.back.complete(null);
+        await().until(() -> away.connections.size() >= 5 && away.open() <= 1);
+        arbiter.release();
+    }
+
+    @Test
+    void firstRequestAfterADatabaseRestartSucceeds() {
+        DataSource database = database();
+        DurableTables tables = new DurableTables(DurableTables.PREFIX);
+        tables.createForArbiter(database);
+        JdbcArbiter arbiter = new JdbcArbiter(database, tables, "hub", TestApplications.LONG);
+        Effect.CallArbiter read = new Effect.CallArbiter(-1, null, Duration.ZERO);
+        assertThat(arbiter.ask(read)).succeedsWithin(TestApplications.LONG);
+        assertThat(new JdbcTemplate(database).queryForList(
+                "select abort_session(session_id) from information_schema.sessions where session_id <> session_id()",
+                Boolean.class))
+            .contains(true);
+        assertThat(arbiter.ask(read)).succeedsWithin(TestApplications.LONG);
+        arbiter.release();
+    }
+
+}

@@ -1,0 +1,65 @@
+package io.processhub.internal.store.jdbc;
+
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.UUID;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.durability.DurableTables;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import stored.Stored;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+class H2TransactionMigrationClusterTest extends TransactionMigrationContract {
+
+    /**
+     * Unlike H2's own pool, this one waits while the database rejects new connections.
+     */
+    @AutoClose
+    private final HikariDataSource database = new HikariDataSource();
+
+    H2TransactionMigrationClusterTest() {
+        this.database.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        this.database.setUsername("sa");
+    }
+
+    @Override
+    DataSource database() {
+        return this.database;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "Handover State Handover", "script Handover State Handover State", "script State",
+            "State script State Handover" })
+    void statesKeysAndAlarmSurviveEachDeployment(String sequence) {
+        installRelease(DurableTables.PREFIX);
+        Iterator<String> steps = List.of(sequence.split(" ")).iterator();
+        while (steps.hasNext()) {
+            String step = steps.next();
+            if (step.equals("script")) {
+                migrate();
+                continue;
+            }
+            run(step.equals("State") ? Stored.WithState.class : Stored.WithHandover.class, (hub) -> {
+                if (!steps.hasNext()) {
+                    assertAlarmFires(hub.entity(Stored.WalletApi.class, "alarmed"));
+                }
+            });
+        }
+    }
+
+    private void assertAlarmFires(Stored.WalletApi wallet) {
+        long before = wallet.add(0);
+        this.clock.advance(Duration.between(this.clock.instant(), ALARM));
+        await().until(() -> wallet.reminder() == null);
+        assertThat(wallet.add(0)).isEqualTo(before + 1000);
+    }
+
+}

@@ -1,0 +1,148 @@
+package io.processhub.internal.store.jdbc;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.support.MySqlServer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+
+/**
+ * Runs the registry, state, entity and arbiter contracts on MySQL, with the driver
+ * options that change how parameters are sent and how rows are counted.
+ */
+@Tag("extended")
+class MySqlTest {
+
+    @AutoClose
+    private static MySqlServer server;
+
+    @AutoClose
+    private static HikariDataSource serverPrepared;
+
+    @AutoClose
+    private static HikariDataSource affectedRows;
+
+    @BeforeAll
+    static void start() {
+        server = MySqlServer.startOrSkip();
+        serverPrepared = server.pool("useServerPrepStmts=true&cachePrepStmts=true");
+        affectedRows = server.pool("useAffectedRows=true&rewriteBatchedStatements=true");
+    }
+
+    @Nested
+    class RegistryWithServerPreparedStatements extends JdbcRegistryContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    class StatesWithServerPreparedStatements extends JdbcStatesContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    class ArbiterWithServerPreparedStatements extends ArbiterContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    class RegistryWithAffectedRowsAndRewrittenBatches extends JdbcRegistryContract {
+
+        @Override
+        DataSource database() {
+            return affectedRows;
+        }
+
+    }
+
+    @Nested
+    class StatesWithAffectedRowsAndRewrittenBatches extends JdbcStatesContract {
+
+        @Override
+        DataSource database() {
+            return affectedRows;
+        }
+
+    }
+
+    @Nested
+    class ArbiterWithAffectedRowsAndRewrittenBatches extends ArbiterContract {
+
+        @Override
+        DataSource database() {
+            return affectedRows;
+        }
+
+    }
+
+    @Nested
+    class EntitiesWithServerPreparedStatements extends JdbcEntityContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class EntitiesWithAffectedRowsAndRewrittenBatches extends JdbcEntityContract {
+
+        @Override
+        DataSource database() {
+            return affectedRows;
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class EntityMigration extends EntityMigrationContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    @Tag("long")
+    class TransactionMigration extends TransactionMigrationContract {
+
+        @Override
+        DataSource database() {
+            return serverPrepared;
+        }
+
+    }
+
+    @Nested
+    class Busy extends BusyMySqlContract {
+
+        @Override
+        String url() {
+            return server.url();
+        }
+
+    }
+
+}

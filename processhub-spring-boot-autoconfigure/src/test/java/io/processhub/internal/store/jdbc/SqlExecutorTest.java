@@ -1,0 +1,104 @@
+package io.processhub.internal.store.jdbc;
+
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import javax.sql.DataSource;
+
+import io.processhub.runtime.NotStoredException;
+import io.processhub.support.H2Databases;
+import org.h2.jdbcx.JdbcConnectionPool;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+class SqlExecutorTest {
+
+    private static final Duration LIMIT = Duration.ofMillis(300);
+
+    @Test
+    void hangingDatabaseTimesOutOnceAndThenFailsFast() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            JdbcDataSource hanging = new JdbcDataSource();
+            hanging.setUrl("jdbc:h2:tcp://127.0.0.1:" + silent.getLocalPort() + "/test");
+            SqlExecutor executor = new SqlExecutor(hanging, LIMIT);
+            int[] done = { 0 };
+            for (int call = 0; call < 2; call++) {
+                assertThatExceptionOfType(NotStoredException.class)
+                    .isThrownBy(() -> executor.inTransaction((session) -> done[0]++))
+                    .withMessageContaining("no connection within 300 ms from org.h2.jdbcx.JdbcDataSource");
+            }
+            assertThat(done[0]).isZero();
+        }
+    }
+
+    /**
+     * On PostgreSQL, querying the isolation level costs an extra statement per
+     * transaction.
+     */
+    @Test
+    void isolationLevelIsNotQueriedWhenDefaultIsSufficient() {
+        List<String> invoked = new CopyOnWriteArrayList<>();
+        DataSource database = new DelegatingDataSource(H2Databases.inMemory()) {
+
+            @Override
+            public Connection getConnection() throws SQLException {
+                Connection connection = super.getConnection();
+                return (Connection) Proxy.newProxyInstance(Connection.class.getClassLoader(),
+                        new Class<?>[] { Connection.class }, (proxy, method, arguments) -> {
+                            invoked.add(method.getName());
+                            return method.invoke(connection, arguments);
+                        });
+            }
+
+        };
+        new SqlExecutor(database, Duration.ofSeconds(30))
+            .inTransaction((session) -> session.update(new Sql("create table t (id int)")));
+        assertThat(invoked).contains("commit").doesNotContain("getTransactionIsolation");
+    }
+
+    @Test
+    void timedOutTransactionIsRolledBackWhenItResumes() throws SQLException {
+        String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;LOCK_TIMEOUT=60000";
+        JdbcConnectionPool one = JdbcConnectionPool.create(url, "sa", "");
+        one.setMaxConnections(1);
+        JdbcTemplate jdbc = new JdbcTemplate(one);
+        jdbc.execute("create table t (id int primary key, n int)");
+        jdbc.update("insert into t values (1, 0)");
+        SqlExecutor executor = new SqlExecutor(one, LIMIT);
+        JdbcDataSource other = new JdbcDataSource();
+        other.setUrl(url);
+        other.setUser("sa");
+        try (Connection locking = other.getConnection()) {
+            locking.setAutoCommit(false);
+            locking.createStatement().execute("select * from t where id = 1 for update");
+            assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> executor.inTransaction((session) -> {
+                session.update(new Sql("insert into t values (2, 0)"));
+                return session.update(new Sql("update t set n = 1 where id = 1"));
+            }));
+            locking.rollback();
+        }
+        // The pool's only connection becomes available when the timed-out transaction
+        // ends.
+        assertThat(jdbc.queryForList("select n from t", Integer.class)).containsExactly(0);
+        await().ignoreExceptions()
+            .untilAsserted(() -> executor
+                .inTransaction((session) -> session.update(new Sql("update t set n = 2 where id = 1"))));
+        assertThat(jdbc.queryForList("select n from t", Integer.class)).containsExactly(2);
+    }
+
+}

@@ -1,0 +1,225 @@
+package io.processhub.internal.store.jdbc;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.processhub.CallOptions;
+import io.processhub.HubMessage;
+import io.processhub.ProcessHubException;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.durability.DurableTables;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
+import io.processhub.test.TestClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import stored.Stored;
+import stored.Stored.CounterApi;
+import stored.Stored.WalletApi;
+
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.init.DatabasePopulator;
+import org.springframework.jdbc.datasource.init.DatabasePopulatorUtils;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Adds transactions and messages to a database that has the tables and the data of
+ * release 932fd9df.
+ */
+abstract class TransactionMigrationContract {
+
+    static final Instant ALARM = Instant.parse("2099-01-01T00:00:00Z");
+
+    /** Starts shortly after the dump was made, so that its keys have not expired. */
+    final TestClock clock = new TestClock(Instant.parse("2026-12-27T12:00:00Z"));
+
+    private String prefix = DurableTables.PREFIX;
+
+    private int rounds;
+
+    abstract DataSource database();
+
+    @ParameterizedTest
+    @ValueSource(strings = { DurableTables.PREFIX, "released.Hub_" })
+    void runningMemberPicksUpTheRepeatableScript(String tablePrefix) {
+        installRelease(tablePrefix);
+        run(Stored.WithState.class, (hub) -> {
+            assertThatExceptionOfType(ProcessHubException.class)
+                .isThrownBy(() -> hub.send(WalletApi.class, "plain", (wallet) -> wallet.add(1)))
+                .withMessageContaining("transaction-");
+            migrate();
+            // These receivers were started before the script ran.
+            hub.send(HubMessage.toEntity(WalletApi.class, "plain", (wallet) -> wallet.add(3))
+                .after(Duration.ofSeconds(1)));
+            assertIntact(hub);
+            migrate();
+            hub.send(HubMessage.toChild(CounterApi.class, "held", CounterApi::next));
+            await().untilAsserted(() -> {
+                this.clock.advance(Duration.ofSeconds(1));
+                assertThat(new JdbcTemplate(database())
+                    .queryForList("select receiver, status, last_error from " + tablePrefix + "MESSAGE")).isEmpty();
+            });
+            assertThat(hub.entity(WalletApi.class, "plain").add(0)).isEqualTo(10);
+            assertThat(hub.client(CounterApi.class, "held").next()).isEqualTo(this.rounds + 3);
+            assertKeysAreHonored(hub);
+        });
+    }
+
+    @RepeatedTest(5)
+    void membersCreateTheTablesTogether() {
+        dropTables();
+        createTablesConcurrently();
+        assertThat(new JdbcTemplate(database()).queryForList(
+                "select written_at, reply, poll_at from PROCESSHUB_ENTITY, PROCESSHUB_KEY, PROCESSHUB_MESSAGE"))
+            .isEmpty();
+    }
+
+    @RepeatedTest(5)
+    void membersMigrateTogetherWithoutLosingConcurrentWrites() {
+        installRelease(DurableTables.PREFIX);
+        JdbcTemplate jdbc = new JdbcTemplate(database());
+        AtomicInteger rows = new AtomicInteger(jdbc.queryForList("select 1 from PROCESSHUB_ENTITY").size());
+        AtomicBoolean migrated = new AtomicBoolean();
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
+            TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(database()));
+            while (!migrated.get()) {
+                Throwable failure = catchThrowable(() -> transaction.executeWithoutResult((_) -> jdbc.update(
+                        "insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version) values ('stored', ?, 1, 1)",
+                        UUID.randomUUID().toString())));
+                rows.addAndGet((failure == null) ? 1 : 0);
+                LockSupport.parkNanos(200_000);
+            }
+        }, Thread.ofPlatform()::start);
+        try {
+            await().until(() -> rows.get() > 20);
+            createTablesConcurrently();
+        }
+        finally {
+            migrated.set(true);
+            writer.join();
+        }
+        assertThat(
+                jdbc.queryForObject("select count(*) from PROCESSHUB_ENTITY where written_at is null", Integer.class))
+            .isEqualTo(rows.get());
+    }
+
+    private void createTablesConcurrently() {
+        DurableTables tables = new DurableTables(this.prefix);
+        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> {
+            tables.create(database());
+            tables.createForTransactions(database());
+        }, Thread.ofPlatform()::start)).limit(4).toArray(CompletableFuture[]::new)).join();
+    }
+
+    /** Start a member with one style of types, and check its data before the action. */
+    void run(Class<?> style, Consumer<ProcessHubTemplate> action) {
+        new ApplicationContextRunner().withUserConfiguration(Stored.Application.class, style)
+            // The wrapper prevents the application from closing the pool.
+            .withBean(DataSource.class, () -> new DelegatingDataSource(database()))
+            .withBean(Clock.class, () -> this.clock)
+            .withPropertyValues(new TestCluster().properties("processhub.hub-id=stored",
+                    "processhub.cluster.join.mode=single", "processhub.durability.store=jdbc",
+                    "processhub.durability.initialize-schema=never",
+                    "processhub.durability.table-prefix=" + this.prefix, "processhub.durability.cluster-settle=100ms"))
+            .run((context) -> {
+                ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+                await().until(() -> hub.find("held").isPresent()
+                        && hub.find("@schedule/daily").filter((child) -> !child.isPending()).isPresent());
+                if (this.rounds == 0) {
+                    assertThat(hub.find("held").orElseThrow().isPaused()).isTrue();
+                    hub.resume("held").join().orThrow();
+                }
+                assertIntact(hub);
+                assertThat(context.getBean(Stored.Application.class).dailyRuns).hasValue(0);
+                action.accept(hub);
+            });
+    }
+
+    /** Check the dump and all earlier rounds, and add a keyed write to each type. */
+    private void assertIntact(ProcessHubTemplate hub) {
+        assertThat(wallet(hub, "plain", CallOptions.defaults()).add(0)).isEqualTo(7);
+        assertThat(wallet(hub, "alarmed", CallOptions.defaults()).reminder()).isEqualTo(ALARM);
+        this.rounds++;
+        assertThat(wallet(hub, "alarmed", CallOptions.defaults()).add(1)).isEqualTo(this.rounds);
+        assertKeysAreHonored(hub);
+    }
+
+    private void assertKeysAreHonored(ProcessHubTemplate hub) {
+        // The newest key comes first, so that repeating all calls cannot restore a lost
+        // state.
+        for (int round = this.rounds; round > 0; round--) {
+            CallOptions key = CallOptions.idempotent("round-" + round).withTimeout(TestApplications.LONG);
+            assertThat(wallet(hub, "Zoë/42", key).add(1)).as("entity in round %d", this.rounds).isEqualTo(520 + round);
+            assertThat(hub.client(CounterApi.class, "held", key).next()).as("child in round %d", this.rounds)
+                .isEqualTo(1 + round);
+        }
+        assertThat(wallet(hub, "Zoë/42", CallOptions.idempotent("first")).add(500)).isEqualTo(500);
+        assertThat(wallet(hub, "Zoë/42", CallOptions.idempotent("second")).add(20)).isEqualTo(520);
+    }
+
+    private static WalletApi wallet(ProcessHubTemplate hub, String id, CallOptions options) {
+        return hub.entity(WalletApi.class, id, options.withTimeout(TestApplications.LONG));
+    }
+
+    /** Run the whole script; {@link DurableTables} would skip it the second time. */
+    void migrate() {
+        Dialect dialect = Dialect.of(database());
+        DatabasePopulator script = ReflectionTestUtils.invokeMethod(new DurableTables(this.prefix), "populator",
+                dialect.transactionScript());
+        DatabasePopulatorUtils.execute((dialect == Dialect.H2) ? new H2ExclusiveScript(script) : script, database());
+    }
+
+    /**
+     * The dump is of H2. Elsewhere, its rows go into tables with the released columns.
+     */
+    void installRelease(String tablePrefix) {
+        this.prefix = tablePrefix;
+        JdbcTemplate jdbc = new JdbcTemplate(database());
+        JdbcTemplate dump = (Dialect.of(database()) == Dialect.H2 && tablePrefix.equals(DurableTables.PREFIX)) ? jdbc
+                : new JdbcTemplate(H2Databases.inMemory());
+        dump.execute("runscript from 'classpath:/released/durable-h2-932fd9df.sql'");
+        if (dump == jdbc) {
+            return;
+        }
+        jdbc.execute("create schema if not exists released");
+        dropTables();
+        new DurableTables(tablePrefix).create(database());
+        new DurableTables(tablePrefix).createForEntities(database());
+        for (String table : List.of("CHILD", "STATE", "ENTITY")) {
+            dump.queryForList("select * from PROCESSHUB_" + table)
+                .forEach((row) -> jdbc.update("insert into " + tablePrefix + table + " ("
+                        + String.join(", ", row.keySet()) + ") values (?" + ", ?".repeat(row.size() - 1) + ")",
+                        row.values().toArray()));
+        }
+    }
+
+    @AfterEach
+    void dropTables() {
+        Stream.of("CHILD", "STATE", "ENTITY", "KEY", "MESSAGE")
+            .forEach((table) -> new JdbcTemplate(database()).execute("drop table if exists " + this.prefix + table));
+    }
+
+}

@@ -1,0 +1,283 @@
+package io.processhub.internal.transaction;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+import io.processhub.HubMessage;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.transaction.AccountCluster.Handle;
+import io.processhub.internal.transaction.Accounts.Refused;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static io.processhub.internal.transaction.Accounts.script;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+/** Messages commit with their sender and take effect once, on every database. */
+abstract class MessageContract {
+
+    private final AccountCluster cluster;
+
+    private final ProcessHubTemplate hub;
+
+    private final Handle receiver;
+
+    private final Handle sender;
+
+    MessageContract(AccountCluster cluster) {
+        this.cluster = cluster;
+        this.hub = cluster.hub();
+        this.receiver = cluster.create("durable");
+        this.sender = cluster.create("durable");
+    }
+
+    private HubMessage deposit(long amount) {
+        return this.receiver.message((a) -> a.add(amount));
+    }
+
+    private List<String> stored(Handle child) {
+        return this.cluster.jdbc()
+            .queryForList("select status from PROCESSHUB_MESSAGE where receiver = ?", String.class, child.id());
+    }
+
+    private void drain(Handle child) {
+        await().until(() -> {
+            this.cluster.clock().advance(Duration.ofSeconds(10));
+            return !stored(child).contains("PENDING");
+        });
+    }
+
+    private void inTransaction(Consumer<TransactionStatus> work) {
+        this.cluster.bean(TransactionTemplate.class).executeWithoutResult(work);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "durable", "ordinary", "stateless" })
+    void onlyCommittedCallsSendAndTheOrderIsKept(String type) throws Refused {
+        Handle from = this.cluster.create(type);
+        String failing = script((a) -> {
+            a.hub().send(deposit(-1));
+            throw new IllegalStateException("halfway");
+        });
+        assertThatThrownBy(() -> from.call().plain(failing)).hasMessageContaining("halfway");
+        assertThatThrownBy(() -> from.call().requiresNew(failing)).hasMessageContaining("halfway");
+        assertThatThrownBy(() -> from.call().transactional(failing)).hasMessageContaining("halfway");
+        from.call().plain(script((a) -> LongStream.range(0, 30).forEach((i) -> a.hub().send(deposit(i)))));
+        from.move();
+        from.call().transactional(script((a) -> LongStream.range(30, 60).forEach((i) -> a.hub().send(deposit(i)))));
+        this.receiver.move();
+        drain(this.receiver);
+        this.receiver.assertState(LongStream.range(0, 60).boxed().toArray(Long[]::new));
+    }
+
+    @Test
+    void messageJoinsTheCallersTransactionHoweverLateThatCommits() {
+        inTransaction((status) -> {
+            this.hub.send(deposit(-1));
+            status.setRollbackOnly();
+        });
+        inTransaction((_) -> {
+            this.hub.send(deposit(2));
+            CompletableFuture.runAsync(() -> this.hub.send(deposit(1))).join();
+            this.receiver.awaitState(1L);
+            this.cluster.clock().advance(Duration.ofSeconds(30));
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    MessageContract.this.hub.send(deposit(3));
+                }
+            });
+        });
+        this.receiver.awaitState(1L, 2L, 3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "durable", "stateless" })
+    void messageIsConsumedInTheReceiversTransactionAndKeepsItsId(String type) {
+        Handle to = this.cluster.create(type);
+        List<String> ids = new CopyOnWriteArrayList<>();
+        String id = this.hub
+            .send(HubMessage.toChild(Accounts.Account.class, to.id(), (account) -> account.transactional(script((a) -> {
+                ids.add(a.child().message().orElseThrow().id());
+                a.insert(ids.size());
+                assertThat(ids).hasSize(2);
+            }))));
+        drain(to);
+        assertThat(ids).containsExactly(id, id);
+        assertThat(to.rows()).containsExactly(2L);
+    }
+
+    @Test
+    void failingMessageHoldsBackOnlyItsSenderUntilItIsADeadLetter() throws Refused {
+        AtomicInteger attempts = new AtomicInteger();
+        this.sender.call().plain(script((a) -> {
+            a.hub().send(this.receiver.message((r) -> {
+                r.add(-attempts.incrementAndGet());
+                throw new IllegalStateException("broken \0 <b>");
+            }));
+            a.hub().send(deposit(2));
+        }));
+        this.hub.send(deposit(1));
+        this.receiver.awaitState(1L);
+        drain(this.receiver);
+        this.receiver.assertState(1L, 2L);
+        assertThat(attempts).hasValue(3);
+        assertThat(stored(this.receiver)).containsExactly("DEAD");
+        MessageStore store = this.cluster.bean(LocalHub.class).messages().requireDatabase().messages();
+        assertThat(store.backlog(this.cluster.clock().millis()).dead()).isPositive();
+        assertThat(store.list(StoredMessage.Status.DEAD, "0-0", 100).messages())
+            .anyMatch((message) -> message.error().contains("<b>"));
+    }
+
+    @Test
+    void businessExceptionIsCompensatedAtOnceEvenAfterAnIndependentTransaction() {
+        this.hub.send(HubMessage
+            .toChild(Accounts.Account.class, this.receiver.id(), (account) -> account.transactional(script((r) -> {
+                r.transaction(Propagation.REQUIRES_NEW, (_) -> r.hub().send(this.sender.message((a) -> a.add(1))));
+                r.add(5);
+                throw new Refused();
+            })))
+            .onFailure(this.sender.message((a) -> {
+                assertThat(a.child().message().orElseThrow().failure()).contains("Refused");
+                a.add(5);
+            })));
+        this.sender.awaitState(1L, 5L);
+        this.receiver.assertState();
+        assertThat(stored(this.receiver)).containsExactly("COMPENSATED");
+    }
+
+    @Test
+    void messageToAMissingChildIsCompensated() {
+        Handle missing = new Handle(this.cluster, "missing");
+        this.hub.send(missing.message((_) -> {
+        }).onFailure(deposit(1)));
+        drain(missing);
+        this.receiver.awaitState(1L);
+    }
+
+    @Test
+    void delayedMessagesCanBeReplacedAndCanceled() throws Refused {
+        this.hub.send(deposit(-1).named("a").after(Duration.ofSeconds(1)));
+        this.hub.send(deposit(-2).named("b").after(Duration.ofSeconds(1)));
+        this.sender.call().transactional(script((a) -> {
+            a.hub().send(deposit(3).named("a").after(Duration.ofSeconds(5)));
+            a.hub().cancelMessage(this.receiver.id(), "b");
+            a.hub().cancelMessage(this.receiver.id(), "unknown");
+            a.hub().send(deposit(-3).named("c").after(Duration.ofSeconds(4)));
+            a.hub().send(this.receiver.message((r) -> {
+                r.add(2);
+                r.hub().cancelMessage(this.receiver.id(), "c");
+                r.hub().send(deposit(4).named("recurring").after(Duration.ofSeconds(9)));
+            }).named("recurring").after(Duration.ofSeconds(3)));
+            a.hub().send(deposit(1));
+        }));
+        this.receiver.awaitState(1L);
+        this.hub.stop(this.receiver.id()).join();
+        drain(this.receiver);
+        this.receiver.assertState(1L, 2L, 3L, 4L);
+    }
+
+    @Test
+    void deletionRemovesAnEntitysOwnTimers() throws Refused {
+        this.receiver.call().plain(script((a) -> a.hub().send(deposit(-1).after(Duration.ofSeconds(5)))));
+        this.hub.send(deposit(1).after(Duration.ofSeconds(5)));
+        this.receiver.delete();
+        drain(this.receiver);
+        this.receiver.assertState(1L);
+    }
+
+    @Test
+    void pausedReceiverFillsOnlyItsOwnBacklog() {
+        Handle paused = this.cluster.create("ordinary");
+        this.hub.pause(paused.id()).join();
+        AtomicInteger delivered = new AtomicInteger();
+        HubMessage counted = paused.message((_) -> delivered.incrementAndGet());
+        inTransaction((_) -> IntStream.range(0, 700).forEach((_) -> this.hub.send(counted)));
+        await().until(() -> catchThrowable(() -> inTransaction((status) -> {
+            status.setRollbackOnly();
+            this.hub.send(counted);
+        })) != null);
+        assertThatThrownBy(() -> this.sender.call().plain(script((a) -> {
+            a.add(1);
+            a.hub().send(counted);
+        }))).hasMessageContaining("max-backlog");
+        this.sender.assertState();
+        this.hub.send(deposit(1).after(Duration.ofSeconds(1)));
+        this.cluster.clock().advance(Duration.ofSeconds(1));
+        this.receiver.awaitState(1L);
+        this.hub.resume(paused.id()).join();
+        drain(paused);
+        assertThat(delivered).hasValue(700);
+    }
+
+    @Test
+    void unknownMethodWaitsAndAMovedInterfaceIsFound() {
+        String id = this.hub.send(deposit(1).after(Duration.ofSeconds(1)));
+        String rename = "update PROCESSHUB_MESSAGE set method = ? where slot = ?";
+        this.cluster.jdbc().update(rename, "com.example.Account#newer(java.lang.String)", id);
+        this.cluster.clock().advance(Duration.ofSeconds(1));
+        await().until(() -> this.cluster.jdbc()
+            .queryForList(
+                    "select 1 from PROCESSHUB_MESSAGE where slot = ? and attempts = 0 and last_error like '%has no method%'",
+                    id)
+            .size() == 1);
+        this.cluster.jdbc().update(rename, "com.example.Account#plain(java.lang.String)", id);
+        drain(this.receiver);
+        this.receiver.assertState(1L);
+    }
+
+    @Test
+    void undeliverableMessagesFailTheSend() {
+        String to = this.receiver.id();
+        Map.of("max-size",
+                HubMessage.toChild(Accounts.Account.class, to, (account) -> account.plain("x".repeat(70_000))),
+                "exactly one", HubMessage.toChild(Accounts.Account.class, to, (_) -> {
+                }), "a future", HubMessage.toChild(Accounts.Account.class, to, (account) -> account.later("", "")),
+                "No entity type", HubMessage.toEntity(Runnable.class, "1", Runnable::run), "no member has the type",
+                this.cluster.create("unknown").message((_) -> {
+                }), "durable", this.cluster.create("memory").message((_) -> {
+                }))
+            .forEach((cause, message) -> assertThatIllegalArgumentException().isThrownBy(() -> this.hub.send(message))
+                .withMessageContaining(cause));
+        assertThatThrownBy(() -> this.cluster.create("memory").call().plain(script((a) -> a.hub().send(deposit(1)))))
+            .hasMessageContaining("processhub.durability.store");
+        assertThat(stored(this.receiver)).isEmpty();
+    }
+
+    @Test
+    void methodThatFailsAfterItsOwnCommitIsNeitherRepeatedNorCompensated() {
+        Handle to = this.cluster.create("stateless");
+        for (long amount : List.of(1L, 2L)) {
+            this.hub.send(to.message((r) -> {
+                r.transaction(Propagation.REQUIRED, (_) -> r.insert(amount));
+                assertThat(amount).isEqualTo(2);
+            }).onFailure(deposit(-1)));
+        }
+        await().until(() -> stored(to).equals(List.of("DEAD")));
+        assertThat(to.rows()).containsExactly(1L, 2L);
+        drain(this.receiver);
+        this.receiver.assertState();
+    }
+
+}

@@ -1,0 +1,129 @@
+package io.processhub.internal.transaction;
+
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.sql.DataSource;
+
+import io.processhub.ChildCallException;
+import io.processhub.internal.transaction.Accounts.Refused;
+import io.processhub.support.PostgresServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.jdbc.support.JdbcUtils;
+
+import static io.processhub.internal.transaction.Accounts.script;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+@Tag("extended")
+class PostgresTransactionsClusterTest extends DatabaseContracts {
+
+    @Override
+    String database() {
+        return closedAtEnd(PostgresServer.startOrSkip()).url();
+    }
+
+    @Test
+    void constraintThatFailsAtTheCommitRollsTheStateBackWithoutARestart() throws Refused {
+        this.cluster.jdbc().execute("create table deferred (id int unique deferrable initially deferred)");
+        AccountCluster.Handle account = this.cluster.create("durable");
+        String deposit = script((a) -> {
+            a.add(100);
+            a.jdbc().update("insert into deferred values (1)");
+        });
+        account.keyed("a").transactional(deposit);
+        assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> account.keyed("b").transactional(deposit))
+            .matches((ex) -> ex.reason() == ChildCallException.Reason.CHILD_THREW);
+        account.call().plain(script((a) -> a.add(1)));
+        account.assertState(100L, 1L);
+    }
+
+    @Test
+    void keyedWriteCostsUnderOneKilobyteOfLog() throws Exception {
+        assertKeyOutlasts(1500);
+    }
+
+    @Test
+    @Tag("long")
+    void keyIsHonoredAfterAHundredThousandCalls() throws Exception {
+        assertKeyOutlasts(100_000);
+    }
+
+    private void assertKeyOutlasts(int calls) throws Refused {
+        AccountCluster.Handle account = this.cluster.create("durable");
+        String increment = script((a) -> a.state()
+            .update(new Accounts.Entries(List.of(0L)),
+                    (old) -> new Accounts.Entries(List.of(old.amounts().getFirst() + 1))));
+        String position = "select pg_current_wal_insert_lsn() - '0/0'";
+        long before = this.cluster.jdbc().queryForObject(position, Long.class);
+        for (int i = 0; i <= calls; i++) {
+            account.keyed("k" + i).plain(increment);
+        }
+        long bytes = (this.cluster.jdbc().queryForObject(position, Long.class) - before) / calls;
+        System.out.println("Write-ahead log per keyed write: " + bytes + " bytes");
+        assertThat(bytes).isLessThan(1000);
+        assertThat(account.keyed("k0").plain(increment)).isEqualTo(1);
+        account.assertState(calls + 1L);
+        account.delete();
+    }
+
+    @Test
+    void transactionMaySelectAnotherSchema() throws Refused {
+        AccountCluster.Handle account = this.cluster.create("durable");
+        account.keyed("k").transactional(script((a) -> {
+            a.jdbc().execute("set local search_path = tenant");
+            a.add(1);
+            a.hub().send(account.message((same) -> same.add(2)));
+        }));
+        account.awaitState(1L, 2L);
+    }
+
+    @Test
+    void keyedCallIsRetriedWhileItsRowIsLocked() throws Exception {
+        AccountCluster.Handle account = this.cluster.create("durable");
+        account.call().amounts();
+        AtomicInteger attempts = new AtomicInteger();
+        try (Connection blocker = this.cluster.bean(DataSource.class).getConnection();
+                Statement sql = blocker.createStatement()) {
+            blocker.setAutoCommit(false);
+            sql.execute("select 1 from PROCESSHUB_ENTITY where child_key = '" + account.id() + "' for update");
+            account.keyed("k").transactional(script((a) -> {
+                a.book(1);
+                if (attempts.incrementAndGet() == 2) {
+                    JdbcUtils.closeConnection(blocker);
+                }
+            }));
+        }
+        account.assertBooked(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void keyedTransactionIsRetriedIfItsConnectionBreaks(boolean noticedByMethod) throws Exception {
+        AccountCluster.Handle account = this.cluster.create("durable");
+        AtomicInteger attempts = new AtomicInteger();
+        account.keyed("broken").transactional(Accounts.script((a) -> {
+            a.add(1);
+            if (attempts.incrementAndGet() == 1) {
+                CompletableFuture.runAsync(() -> this.cluster.jdbc()
+                    .execute(
+                            "select pg_terminate_backend(pid, 60000) from pg_stat_activity where state = 'idle in transaction'"))
+                    .join();
+                if (noticedByMethod) {
+                    a.book(2);
+                }
+            }
+        }));
+        assertThat(attempts).hasValueGreaterThan(1);
+        account.assertState(1L);
+        assertThat(account.rows()).isEmpty();
+    }
+
+}
