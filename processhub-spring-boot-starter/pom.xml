@@ -70,6 +70,17 @@
       <artifactId>spring-boot-starter-data-jpa</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For testing messages in reactive transactions. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-r2dbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.r2dbc</groupId>
+      <artifactId>r2dbc-h2</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The last version under an open-source license. -->
     <dependency>
       <groupId>org.liquibase</groupId>
@@ -137,6 +148,7 @@
                 <include>io/processhub/support/JvmCluster.java</include>
                 <include>io/processhub/support/MySqlServer.java</include>
                 <include>io/processhub/support/PostgresServer.java</include>
+                <include>io/processhub/support/Prerequisites.java</include>
                 <include>io/processhub/support/TestApplications.java</include>
                 <include>io/processhub/support/TestCluster.java</include>
                 <include>io/processhub/support/TestJvm.java</include>

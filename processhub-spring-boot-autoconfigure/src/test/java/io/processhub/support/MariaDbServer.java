@@ -11,7 +11,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -31,7 +30,7 @@ public final class MariaDbServer implements AutoCloseable {
 
     /** Start the server, or skip the test with a message if MariaDB is not installed. */
     public static MariaDbServer startOrSkip() {
-        assumeThat(DatabaseProcess.program("mariadbd").isPresent()).as(MISSING).isTrue();
+        Prerequisites.require(DatabaseProcess.program("mariadbd").isPresent(), MISSING);
         return new MariaDbServer();
     }
 

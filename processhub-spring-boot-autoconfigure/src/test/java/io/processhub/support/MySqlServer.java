@@ -13,7 +13,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -38,7 +37,7 @@ public final class MySqlServer implements AutoCloseable {
 
     /** Start the server, or skip the test with a message if MySQL is not installed. */
     public static MySqlServer startOrSkip() {
-        assumeThat(Files.isExecutable(PROGRAM)).as(MISSING).isTrue();
+        Prerequisites.require(Files.isExecutable(PROGRAM), MISSING);
         return new MySqlServer();
     }
 

@@ -12,7 +12,6 @@ import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.FileSystemUtils;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -34,9 +33,9 @@ public final class PostgresServer implements AutoCloseable {
      * Start the server, or skip the test with a message if PostgreSQL is not installed.
      */
     public static PostgresServer startOrSkip() {
-        assumeThat(DatabaseProcess.program("initdb").isPresent() && DatabaseProcess.program("postgres").isPresent())
-            .as(MISSING)
-            .isTrue();
+        Prerequisites.require(
+                DatabaseProcess.program("initdb").isPresent() && DatabaseProcess.program("postgres").isPresent(),
+                MISSING);
         return new PostgresServer();
     }
 

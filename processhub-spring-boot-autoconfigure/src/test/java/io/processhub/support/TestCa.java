@@ -17,7 +17,6 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** A certificate authority. Tests that use it are skipped if OpenSSL is missing. */
 public final class TestCa {
@@ -116,7 +115,7 @@ public final class TestCa {
 
     /** Run shell commands that use OpenSSL, and require them to succeed. */
     public static void run(Path directory, String commands) throws IOException {
-        assumeThat(DatabaseProcess.program("openssl").isPresent()).as("OpenSSL is installed").isTrue();
+        Prerequisites.require(DatabaseProcess.program("openssl").isPresent(), "OpenSSL is installed");
         Process shell = new ProcessBuilder("sh", "-ec", commands).directory(directory.toFile())
             .redirectErrorStream(true)
             .start();

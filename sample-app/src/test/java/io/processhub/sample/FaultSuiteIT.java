@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,7 +54,7 @@ class FaultSuiteIT {
                     + " partitions and packet loss were not tested on this machine.";
             write(reason + "\n");
             System.out.println(reason);
-            Assumptions.abort(reason + " " + ex.getMessage());
+            throw Prerequisites.missing(reason + " " + ex.getMessage());
         }
     }
 

@@ -17,7 +17,6 @@ import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.sample.Links.BlockMode;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,7 +77,7 @@ class IncidentIT {
             return new Net(FaultCluster.SIZE);
         }
         catch (IOException ex) {
-            return Assumptions.abort("Requires root, iproute2, nftables and network namespaces: " + ex.getMessage());
+            throw Prerequisites.missing("Requires root, iproute2, nftables and network namespaces: " + ex.getMessage());
         }
     }
 

@@ -16,7 +16,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
 
 import static io.processhub.sample.AwaitDefaults.await;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 /**
  * A PostgreSQL server whose clock the test sets through libfaketime. It stops when its
@@ -50,7 +49,7 @@ final class SteppingPostgres implements AutoCloseable {
     /** Start the server, or skip the test if the programs are not installed. */
     static SteppingPostgres startOrSkip() throws IOException {
         List<String> programs = Shell.run(List.of(FIND)).lines().filter((line) -> line.startsWith("/")).toList();
-        assumeThat(programs).as("requires the Debian packages postgresql and faketime").hasSize(2);
+        Prerequisites.require(programs.size() == 2, "requires the Debian packages postgresql and faketime");
         return new SteppingPostgres(programs.getFirst(), programs.getLast());
     }
 

@@ -49,6 +49,9 @@ public final class Chromium implements AutoCloseable {
      */
     public static Chromium start() throws IOException {
         Optional<Path> program = program();
+        if (program.isEmpty() && Boolean.parseBoolean(System.getenv("CI"))) {
+            throw new IllegalStateException("chromium is not on the PATH");
+        }
         assumeTrue(program.isPresent(), "Browser tests are skipped because chromium is not on the PATH."
                 + " On Debian: apt-get install chromium (.ci/run does this).");
         Path profile = Files.createTempDirectory(Files.createDirectories(Path.of("target", "chromium")), "profile");

@@ -13,6 +13,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.support.DeployedApplication;
 import io.processhub.support.LongRun;
 import io.processhub.support.MemberJvms;
+import io.processhub.support.Prerequisites;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Steps the wall clock of real members with libfaketime, as NTP would. */
 @Tag("extended")
@@ -86,7 +86,7 @@ class ClockStepJvmTest {
                 .map((parent) -> parent.resolve("faketime/libfaketimeMT.so.1"))
                 .filter(Files::exists)
                 .toList();
-            assumeTrue(!found.isEmpty(), "libfaketime is not installed (Debian: faketime)");
+            Prerequisites.require(!found.isEmpty(), "libfaketime is not installed (Debian: faketime)");
             return found.getFirst();
         }
     }

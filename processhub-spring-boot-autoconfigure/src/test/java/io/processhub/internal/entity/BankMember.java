@@ -15,6 +15,7 @@ import io.processhub.HubProcess;
 import io.processhub.HubScheduled;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.ScheduledRun;
+import io.processhub.State;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.support.CommandServer;
 
@@ -24,10 +25,12 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
 
 /** A member in its own JVM. It uses only API that the previous release also has. */
 @EnableAutoConfiguration
-@Import({ BankMember.Wallet.class, BankMember.CheckpointWallet.class, BankMember.Reminder.class })
+@Import({ BankMember.Wallet.class, BankMember.CheckpointWallet.class, BankMember.Reminder.class,
+        BankMember.StateWallet.class, BankMember.Mirror.class })
 final class BankMember {
 
     private static final LongAdder deactivations = new LongAdder();
@@ -37,6 +40,11 @@ final class BankMember {
 
     /** The count and the sum of a wallet's deposits. */
     record Balance(long deposits, long cents) {
+
+        /** A computed value, which only the previous release stores. */
+        public boolean isEmpty() {
+            return this.deposits == 0;
+        }
     }
 
     interface WalletApi {
@@ -106,6 +114,50 @@ final class BankMember {
 
     }
 
+    /**
+     * A wallet with a {@link State}, which repeats each deposit in a message to its
+     * mirror.
+     */
+    @HubProcess(value = "state-wallet", idleTimeout = "${bank.idle}")
+    record StateWallet(State<Balance> state, ChildContext<Void> child, ProcessHubTemplate hub) implements WalletApi {
+        @Override
+        public Balance deposit(long cents) {
+            Balance next = new Balance(balance().deposits() + 1, balance().cents() + cents);
+            this.state.set(next);
+            this.hub.send(MirrorApi.class, this.child.entityId(), (mirror) -> mirror.add(new Balance(1, cents)));
+            return next;
+        }
+
+        @Override
+        public Balance balance() {
+            return this.state.orElse(new Balance(0, 0));
+        }
+    }
+
+    interface MirrorApi {
+
+        Balance add(Balance more);
+
+    }
+
+    @HubProcess(value = "mirror", idleTimeout = "${bank.idle}")
+    static class Mirror implements MirrorApi {
+
+        private final State<Balance> state;
+
+        Mirror(State<Balance> state) {
+            this.state = state;
+        }
+
+        @Override
+        @Transactional
+        public Balance add(Balance more) {
+            return this.state.update(new Balance(0, 0),
+                    (old) -> new Balance(old.deposits() + more.deposits(), old.cents() + more.cents()));
+        }
+
+    }
+
     interface ReminderApi {
 
         void remindAt(long millis);
@@ -165,6 +217,9 @@ final class BankMember {
             case "balance" -> {
                 return text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1]))
                     .balance());
+            }
+            case "mirror" -> {
+                return text(hub.entity(MirrorApi.class, words[1]).add(new Balance(0, 0)));
             }
             case "library" -> {
                 return ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toString();

@@ -19,6 +19,7 @@ import javax.tools.ToolProvider;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.JvmCluster;
+import io.processhub.support.LongRun;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,13 +29,14 @@ import static io.processhub.support.JvmCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Upgrades members of the previous release under keyed load. The members log to
+ * Upgrades members of the previous release under keyed calls and messages. Even wallets
+ * are a {@code Handover}, and odd ones have a {@code State}. The members log to
  * {@code target/rolling-upgrade}.
  */
-@Tag("long")
+@Tag("extended")
 class RollingUpgradeJvmTest {
 
-    private static final String RELEASE = "932fd9df";
+    private static final String RELEASE = "c429e318";
 
     private static final int WALLETS = 100;
 
@@ -58,10 +60,11 @@ class RollingUpgradeJvmTest {
             AtomicBoolean running = new AtomicBoolean(true);
             CompletableFuture<Void> callers = bank.callers((client, caller) -> deposit(client, caller, running));
             awaitProgress(callers);
-            assertThat(bank.jdbc.queryForObject("select to_regclass('processhub_key')", String.class)).isNull();
-            // The first new member runs the script. The second is rolled back once.
-            for (Map.Entry<Integer, Path> step : List.of(Map.entry(0, current), Map.entry(1, current),
-                    Map.entry(1, released), Map.entry(2, current), Map.entry(1, current))) {
+            // One member is rolled back once. The short form stops there, and replaces
+            // the rest after the kill.
+            List<Map.Entry<Integer, Path>> steps = List.of(Map.entry(0, current), Map.entry(1, current),
+                    Map.entry(1, released), Map.entry(2, current), Map.entry(1, current));
+            for (Map.Entry<Integer, Path> step : steps.subList(0, LongRun.size(3, steps.size()))) {
                 bank.stop(step.getKey());
                 bank.useClassPath(classPaths.get(step.getValue()));
                 bank.start();
@@ -73,17 +76,27 @@ class RollingUpgradeJvmTest {
             running.set(false);
             callers.join();
             bank.kill(bank.running());
+            bank.useClassPath(classPaths.get(current));
             bank.start(2);
+            eventually().until(() -> bank.jdbc.queryForList("select id from processhub_message").isEmpty());
             bank.forEach(0, this.deposits.size(), this::repeat);
             bank.forEach(0, WALLETS, (client, wallet) -> {
                 LongSummaryStatistics expected = this.deposits.stream()
                     .filter((deposit) -> deposit.wallet() == wallet)
                     .mapToLong(Deposit::cents)
                     .summaryStatistics();
-                assertThat(client.call("balance wallet " + wallet))
+                assertThat(client.call("balance " + name(wallet)))
                     .isEqualTo(expected.getCount() + " " + expected.getSum());
+                if (wallet % 2 == 1) {
+                    assertThat(client.call("mirror " + wallet))
+                        .isEqualTo(expected.getCount() + " " + expected.getSum());
+                }
             });
         }
+    }
+
+    private static String name(int wallet) {
+        return ((wallet % 2 == 0) ? "wallet " : "state-wallet ") + wallet;
     }
 
     /** Compile the release from the Git history, and return its class directory. */
@@ -111,10 +124,10 @@ class RollingUpgradeJvmTest {
         for (int i = 0; running.get(); i++) {
             int wallet = random.nextInt(WALLETS);
             long cents = random.nextLong(1, 1L << 40);
-            String command = "deposit wallet " + wallet + " " + caller + "-" + i + " " + cents;
+            String command = "deposit " + name(wallet) + " " + caller + "-" + i + " " + cents;
             this.deposits.add(new Deposit(wallet, cents, command, client.call(command)));
             repeat(client, random.nextInt(this.deposits.size()));
-            // Stay below the 1,000 keys that a released member retains for a wallet.
+            // Pause, so that wallets are also passivated.
             LockSupport.parkNanos(Duration.ofMillis(random.nextInt(2000)).toNanos());
         }
     }
@@ -125,7 +138,7 @@ class RollingUpgradeJvmTest {
     }
 
     private void awaitProgress(CompletableFuture<Void> callers) {
-        int target = this.deposits.size() + 400;
+        int target = this.deposits.size() + LongRun.size(100, 400);
         eventually().until(() -> this.deposits.size() >= target || callers.isDone());
         assertThat(callers).isNotDone();
         System.out.println(target + " deposits");

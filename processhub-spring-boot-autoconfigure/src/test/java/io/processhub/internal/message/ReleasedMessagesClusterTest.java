@@ -1,0 +1,45 @@
+package io.processhub.internal.message;
+
+import java.time.Instant;
+import java.util.List;
+
+import io.processhub.CallOptions;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestClock;
+import org.junit.jupiter.api.Test;
+import stored4.StoredStates;
+import stored4.StoredStates.WalletApi;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Starts a member on the database dump of c429e318. */
+class ReleasedMessagesClusterTest {
+
+    @Test
+    void statesKeysMessagesAndDeadLettersAreRead() {
+        String url = AccountCluster.h2();
+        JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url, "sa", ""));
+        jdbc.execute("runscript from 'classpath:/released/durable-h2-c429e318.sql'");
+        try (ClusterTestKit kit = ClusterTestKit.of(StoredStates.class)
+            .clock(new TestClock(Instant.parse("2026-12-29T11:00:00Z")))
+            .properties("spring.datasource.url=" + url, "processhub.hub-id=stored", "processhub.durability.store=jdbc")
+            .start(1)) {
+            ProcessHubTemplate hub = kit.hub();
+            await().untilAsserted(
+                    () -> assertThat(jdbc.queryForList("select status from PROCESSHUB_MESSAGE", String.class))
+                        .containsExactlyInAnyOrder("DEAD", "COMPENSATED"));
+            assertThat(hub.entity(WalletApi.class, "Zoë/42", CallOptions.idempotent("first")).add(500)).isEqualTo(500);
+            assertThat(List.of("Zoë/42", "later", "refunded")).map((id) -> hub.entity(WalletApi.class, id).add(0))
+                .containsExactly(520L, 3L, 9L);
+            kit.awaitRunning("position");
+            assertThat(hub.client(StoredStates.CounterApi.class, "position").next()).isEqualTo(2);
+        }
+    }
+
+}
