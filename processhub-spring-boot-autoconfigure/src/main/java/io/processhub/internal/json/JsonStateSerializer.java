@@ -2,14 +2,14 @@ package io.processhub.internal.json;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.util.Arrays;
-import java.util.ConcurrentModificationException;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 import io.processhub.StateSerializer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+
+import org.springframework.util.function.ThrowingFunction;
 
 /**
  * Serializes state as JSON. Supports records, {@code java.time} and all other types that
@@ -19,9 +19,6 @@ import tools.jackson.core.JacksonException;
 public final class JsonStateSerializer implements StateSerializer {
 
     private static final int MAX_PATH_LENGTH = 20;
-
-    /** How often a difference must be seen, because another thread may undo a change. */
-    private static final int COMPARISONS = 5;
 
     private final ValueJson json;
 
@@ -65,45 +62,14 @@ public final class JsonStateSerializer implements StateSerializer {
     }
 
     /**
-     * Describe the first field of a state that its bytes do not preserve, or return
-     * {@code
-     * null} if there is none. A state that another thread is modifying cannot be
-     * compared, so it only has to be readable.
+     * Describe the first field of a state that its bytes do not preserve, if there is
+     * one.
      */
-    public @Nullable String findLoss(Object state, byte[] bytes, Type type) throws IOException {
-        Object copy = deserialize(bytes, type);
-        try {
-            for (int attempt = 1;; attempt++) {
-                ValueComparison.Difference difference = this.json.compare(state, copy);
-                if (difference == null || hasChanged(state, bytes, copy, type)) {
-                    return null;
-                }
-                if (attempt == COMPARISONS) {
-                    return "state" + difference.path() + " " + difference.problem();
-                }
-                // Call the copy's getters too, because they may fill caches.
-                serializeQuietly(copy, type);
-            }
-        }
-        catch (ConcurrentModificationException ex) {
-            return null;
-        }
-    }
-
-    private boolean hasChanged(Object state, byte[] bytes, Object copy, Type type) throws IOException {
-        byte[] current = serializeQuietly(state, type);
-        // Different bytes are not sufficient: a computed property may depend on the time.
-        return current == null
-                || (!Arrays.equals(bytes, current) && this.json.compare(copy, deserialize(current, type)) != null);
-    }
-
-    private byte @Nullable [] serializeQuietly(Object state, Type type) {
-        try {
-            return serialize(state, type);
-        }
-        catch (JacksonException ex) {
-            return null;
-        }
+    public @Nullable String findLoss(Object state, byte[] bytes, Type type) {
+        ValueComparison.Difference loss = this.json.check()
+            .findLoss(state, bytes, (value) -> serialize(value, type),
+                    ThrowingFunction.of((written) -> deserialize(written, type)), null);
+        return (loss != null) ? "state" + loss.path() + " " + loss.problem() : null;
     }
 
     /**

@@ -23,13 +23,17 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -67,6 +71,11 @@ public final class SharedValues {
 
     };
 
+    private static final Set<Class<?>> CONTAINERS = Set.of(List.class, Set.class, Collection.class, Optional.class);
+
+    private static final PerTypeCache<Boolean> LOSSLESS = new PerTypeCache<>(
+            (type) -> isLossless(type, new HashSet<>()));
+
     private static final long SMALL_VALUE_BYTES = 16;
 
     private SharedValues() {
@@ -74,6 +83,28 @@ public final class SharedValues {
 
     static boolean isShared(@Nullable Object value) {
         return value == null || SHARED.get(value.getClass());
+    }
+
+    /**
+     * Return whether a type consists only of shared values, collections and plain
+     * records, so that it needs no {@link LossCheck}.
+     */
+    static boolean isLossless(Type type) {
+        return LOSSLESS.get(ResolvableType.forType(type));
+    }
+
+    private static boolean isLossless(ResolvableType type, Set<Class<?>> enclosing) {
+        Class<?> raw = type.toClass();
+        if (raw.isArray() || CONTAINERS.contains(raw)) {
+            return isLossless(raw.isArray() ? type.getComponentType() : type.getGeneric(0), enclosing);
+        }
+        if (raw == Map.class) {
+            return type.getGeneric(0).toClass() == String.class && isLossless(type.getGeneric(1), enclosing);
+        }
+        return SHARED.get(raw) || raw.isRecord() && !hasCustomSerialization(raw) && enclosing.add(raw)
+                && Arrays.stream(raw.getRecordComponents())
+                    .allMatch((part) -> isLossless(ResolvableType.forType(part.getGenericType(), type),
+                            new HashSet<>(enclosing)));
     }
 
     /** Estimate the size of a shared value in bytes, without serializing it. */

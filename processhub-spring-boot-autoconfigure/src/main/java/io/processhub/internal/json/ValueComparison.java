@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,8 @@ final class ValueComparison {
 
     private final ClassValue<ValueLayout> layouts;
 
+    private final @Nullable Function<Object, @Nullable Difference> untyped;
+
     /**
      * The pairs that match or are being compared, which ends the recursion in a cycle.
      */
@@ -62,7 +65,14 @@ final class ValueComparison {
 
     }
 
-    ValueComparison(ClassValue<ValueLayout> layouts) {
+    /**
+     * Create a comparison.
+     * @param untyped checks an object that arrives as a map or string because it is
+     * declared as {@code Object}; {@code null} for a state, which must also keep its
+     * classes and comparators, because the same code continues to use it
+     */
+    ValueComparison(ClassValue<ValueLayout> layouts, @Nullable Function<Object, @Nullable Difference> untyped) {
+        this.untyped = untyped;
         this.layouts = layouts;
     }
 
@@ -97,7 +107,7 @@ final class ValueComparison {
         return switch (saved) {
             case Map<?, ?> map when copy instanceof Map<?, ?> other -> losesComparator(map, other) ? REORDERED
                     : elements(map.entrySet(), other.entrySet(), map instanceof SequencedMap, ignored);
-            case Set<?> _ when !(copy instanceof Set) -> otherClass(saved, copy);
+            case Set<?> _ when this.untyped == null && !(copy instanceof Set) -> otherClass(saved, copy);
             case Collection<?> all when copy instanceof Collection<?> other -> losesComparator(all, other) ? REORDERED
                     : elements(all, other, all instanceof SequencedCollection, ignored);
             case Map.Entry<?, ?> entry when copy instanceof Map.Entry<?, ?> other -> {
@@ -106,6 +116,8 @@ final class ValueComparison {
             }
             case Object[] array when copy instanceof Object[] other ->
                 elements(Arrays.asList(array), Arrays.asList(other), true, ignored);
+            case Object[] array when this.untyped != null && copy instanceof List<?> other ->
+                elements(Arrays.asList(array), other, true, ignored);
             case Optional<?> value when copy instanceof Optional<?> other -> (value.isPresent() != other.isPresent())
                     ? CHANGED : compare(value.orElse(null), other.orElse(null), ignored);
             case AtomicReference<?> value when copy instanceof AtomicReference<?> other ->
@@ -115,7 +127,7 @@ final class ValueComparison {
         };
     }
 
-    private static @Nullable Difference jdkValue(Object saved, Object copy) {
+    private @Nullable Difference jdkValue(Object saved, Object copy) {
         // URL.equals would resolve host names, and the others do not override equals.
         boolean textual = saved instanceof URL || saved instanceof CharSequence || saved instanceof AtomicBoolean
                 || saved instanceof AtomicLongArray || saved instanceof AtomicIntegerArray;
@@ -217,9 +229,9 @@ final class ValueComparison {
      * collection that is declared as a plain set or map only has to keep its current
      * order.
      */
-    private static boolean losesComparator(Object saved, Object copy) {
+    private boolean losesComparator(Object saved, Object copy) {
         Object before = comparator(saved);
-        if (before == null) {
+        if (before == null || this.untyped != null) {
             return false;
         }
         Object after = comparator(copy);
@@ -245,7 +257,10 @@ final class ValueComparison {
         return same ? null : CHANGED;
     }
 
-    private static Difference otherClass(Object saved, Object copy) {
+    private @Nullable Difference otherClass(Object saved, Object copy) {
+        if (this.untyped != null && ValueLayout.isOfJdk(copy.getClass())) {
+            return ValueLayout.isOfJdk(saved.getClass()) ? null : this.untyped.apply(saved);
+        }
         return new Difference("",
                 "is a " + saved.getClass().getTypeName() + " but would be read back as a "
                         + copy.getClass().getTypeName()

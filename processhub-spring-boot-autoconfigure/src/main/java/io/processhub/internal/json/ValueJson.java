@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -24,6 +24,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JacksonModule;
@@ -61,6 +62,12 @@ public final class ValueJson {
 
     private static final long MAX_BYTES_PER_CHAR = 3;
 
+    /**
+     * Ends an array of arguments whose receiver must not ignore any property. Surplus
+     * elements are never read.
+     */
+    private static final String WHOLE = ",\"@whole\"]";
+
     private static final String OBJECTS = ValueJson.class.getName() + ".objects";
 
     /**
@@ -80,31 +87,35 @@ public final class ValueJson {
 
     private final JsonMapper mapper;
 
-    private final ClassValue<ValueLayout> layouts;
+    /**
+     * Writes stored values, and reads all that the hub has written; see
+     * {@link StoredProperties}.
+     */
+    private final JsonMapper stored;
+
+    private final LossCheck check;
 
     private final boolean plain;
 
     private final int maxSize;
 
-    private ValueJson(JsonMapper mapper, boolean plain, int maxSize) {
-        this.mapper = mapper;
-        this.layouts = new ClassValue<>() {
-
-            @Override
-            protected ValueLayout computeValue(Class<?> type) {
-                return ValueLayout.of(type, mapper._serializationContext());
-            }
-
-        };
-        this.plain = plain;
+    private ValueJson(ValueJson other, int maxSize) {
+        this.mapper = other.mapper;
+        this.stored = other.stored;
+        this.check = other.check;
+        this.plain = other.plain;
         this.maxSize = maxSize;
     }
 
     private ValueJson(List<JacksonModule> modules) {
-        this(mapper(modules), modules.isEmpty(), DEFAULT_MAX_SIZE);
+        this.mapper = builder(modules).build();
+        this.stored = StoredProperties.configure(builder(modules), this.mapper).build();
+        this.check = new LossCheck(this.mapper, this.stored);
+        this.plain = modules.isEmpty();
+        this.maxSize = DEFAULT_MAX_SIZE;
     }
 
-    private static JsonMapper mapper(List<JacksonModule> modules) {
+    private static JsonMapper.Builder builder(List<JacksonModule> modules) {
         return JsonMapper
             .builder(JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
@@ -125,8 +136,7 @@ public final class ValueJson {
             .enable(MapperFeature.USE_GETTERS_AS_SETTERS)
             .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
             .enable(JsonNodeFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-            .build();
+            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
     }
 
     /**
@@ -146,7 +156,7 @@ public final class ValueJson {
         if (maxSize < 1 || maxSize > MAX_SIZE_LIMIT) {
             throw new IllegalArgumentException("max-message-size: " + maxSize + "B (expected: 1B to 1GB)");
         }
-        return new ValueJson(this.mapper, this.plain, maxSize);
+        return new ValueJson(this, maxSize);
     }
 
     /**
@@ -190,15 +200,59 @@ public final class ValueJson {
 
     /**
      * Serialize a value of the given declared type.
-     * @throws JacksonException if it cannot be serialized
+     * @throws JacksonException if it cannot be serialized, or would lose data
      */
     public String write(@Nullable Object value, Type declared) {
-        return writer(value, declared).writeValueAsString(content(value, declared));
+        return write(this.mapper, value, declared);
     }
 
-    /** Serialize a value to bytes; see {@link #write}. */
+    private String write(JsonMapper format, @Nullable Object value, Type declared) {
+        String json = text(format, value, declared);
+        ValueComparison.Difference loss = (value != null) ? findLoss(format, value, declared, () -> json) : null;
+        if (loss != null) {
+            throw DatabindException.from((JsonParser) null, "value" + loss.path() + " " + loss.problem());
+        }
+        return json;
+    }
+
+    private ValueComparison.@Nullable Difference findLoss(JsonMapper format, Object value, Type declared,
+            Supplier<String> json) {
+        // Only the receiver knows the type of an Object, so check what its own class
+        // would read.
+        Type type = (declared == Object.class && !ValueLayout.isOfJdk(value.getClass())) ? value.getClass() : declared;
+        if (isVoid(type) || this.plain && (SharedValues.isShared(value) || SharedValues.isLossless(type))) {
+            return null;
+        }
+        try {
+            return this.check.findLoss(value, json.get(), (current) -> text(format, current, declared),
+                    (text) -> this.stored.readValue(text, type(type)), (part) -> (part == value) ? null
+                            : findLoss(format, part, Object.class, () -> text(format, part, Object.class)));
+        }
+        catch (JacksonException ex) {
+            // The receiver may declare another type, and reports JSON that it cannot
+            // read.
+            return null;
+        }
+    }
+
+    /** Return whether Jackson can write a value at all, even if only in part. */
+    public boolean isWritable(@Nullable Object value, Type declared) {
+        try {
+            text(this.mapper, value, declared);
+            return true;
+        }
+        catch (JacksonException ex) {
+            return false;
+        }
+    }
+
+    private String text(JsonMapper format, @Nullable Object value, Type declared) {
+        return writer(format, value, declared).writeValueAsString(content(value, declared));
+    }
+
+    /** Serialize a state, without the check against loss. */
     byte[] bytes(@Nullable Object value, Type declared) {
-        return writer(value, declared).writeValueAsBytes(content(value, declared));
+        return writer(this.stored, value, declared).writeValueAsBytes(content(value, declared));
     }
 
     /**
@@ -220,16 +274,16 @@ public final class ValueJson {
     }
 
     private RawValue writeElement(@Nullable Object value) {
-        return new RawValue(write(value, Object.class));
+        return new RawValue(text(this.mapper, value, Object.class));
     }
 
-    private ObjectWriter writer(@Nullable Object value, Type declared) {
+    private ObjectWriter writer(JsonMapper format, @Nullable Object value, Type declared) {
         if (!(declared instanceof Class<?>)) {
-            return this.mapper.writerFor(type(declared));
+            return format.writerFor(type(declared));
         }
         Class<?> base = (value == null || declared == value.getClass()) ? null
                 : SealedTypeIntrospector.base(value.getClass());
-        return (base != null) ? this.mapper.writerFor(base) : this.mapper.writer();
+        return (base != null) ? format.writerFor(base) : format.writer();
     }
 
     /**
@@ -237,27 +291,56 @@ public final class ValueJson {
      * @throws JacksonException if a value cannot be serialized
      */
     public String writeAll(@Nullable Object[] values, Type[] declared) {
-        StringJoiner array = new StringJoiner(",", "[", "]");
+        return writeAll(this.mapper, values, declared);
+    }
+
+    /** Serialize the arguments of a stored message, which omit computed values. */
+    public String writeAllStored(@Nullable Object[] values, Type[] declared) {
+        return writeAll(this.stored, values, declared);
+    }
+
+    private String writeAll(JsonMapper format, @Nullable Object[] values, Type[] declared) {
+        boolean whole = values.length == 1 && declared[0] == Object.class && containsSubclass(values[0]);
+        StringJoiner array = new StringJoiner(",", "[", whole ? WHOLE : "]");
         for (int i = 0; i < values.length; i++) {
-            array.add(write(values[i], declared[i]));
+            array.add(write(format, values[i], declared[i]));
         }
         return array.toString();
     }
 
     /**
+     * The receiver of {@code tell} or {@code ask} may declare a superclass, which the
+     * sender cannot know.
+     */
+    private static boolean containsSubclass(@Nullable Object value) {
+        return switch (value) {
+            case null -> false;
+            case Collection<?> all -> all.stream().anyMatch(ValueJson::containsSubclass);
+            case Map<?, ?> map -> containsSubclass(map.values());
+            default -> !ValueLayout.isOfJdk(value.getClass()) && !ValueLayout.isOfJdk(value.getClass().getSuperclass());
+        };
+    }
+
+    /**
      * Deserialize a value, which may have been written from another version of its type.
-     * Unknown properties are ignored. A missing property is passed to the type as {@code
-     * null} or zero.
+     * An unknown property is ignored, and a missing one is {@code null} or zero. An
+     * object that has both is rejected, because a field may have been renamed.
      * @throws JacksonException if the JSON does not match the type
      */
     public @Nullable Object read(String json, Type type) {
         boolean isNull = this.plain && type == Object.class && json.equals("null");
-        return (isNull || isVoid(type)) ? null : this.mapper.readValue(json, type(type));
+        return (isNull || isVoid(type)) ? null
+                : this.check.read((reader) -> reader.readValue(json), type(type), () -> tree(json), false);
     }
 
-    /** Deserialize a value from bytes; see {@link #read(String, Type)}. */
+    /** Deserialize a value, ignoring unknown properties even if they seem renamed. */
+    public @Nullable Object readLeniently(String json, Type type) {
+        return this.stored.readValue(json, type(type));
+    }
+
+    /** Deserialize a value from bytes, ignoring unknown properties. */
     public @Nullable Object read(byte[] json, Type type) {
-        return isVoid(type) ? null : this.mapper.readValue(json, type(type));
+        return isVoid(type) ? null : this.stored.readValue(json, type(type));
     }
 
     /**
@@ -266,25 +349,19 @@ public final class ValueJson {
      * truncating it
      */
     @Nullable Object read(byte[] json, Type type, boolean exact, BiConsumer<Class<?>, String> unknown) {
-        UnknownProperties listener = (owner, name) -> {
-            if (!this.layouts.get(owner).written().contains(name)) {
-                unknown.accept(owner, name);
-            }
-        };
-        ObjectReader reader = this.mapper.readerFor(type(type)).withAttribute(UnknownProperties.class, listener);
-        return (exact ? reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT) : reader).readValue(json);
+        return this.check.read((reader) -> (exact ? reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT) : reader)
+            .readValue(json), type(type), () -> this.mapper.readTree(json), unknown);
     }
 
     /** Return whether a property may be part of a type's own data. */
     boolean mayWrite(Class<?> type, String property) {
         return type == Object.class || Map.class.isAssignableFrom(type) || JsonNode.class.isAssignableFrom(type)
-                || this.layouts.get(type).written().contains(property) || Arrays.stream(type.getDeclaredMethods())
+                || this.check.writes(type, property) || Arrays.stream(type.getDeclaredMethods())
                     .anyMatch((method) -> method.isAnnotationPresent(JsonAnyGetter.class));
     }
 
-    /** Return the first difference between a value and its deserialized copy, if any. */
-    ValueComparison.@Nullable Difference compare(Object value, Object copy) {
-        return new ValueComparison(this.layouts).compare(value, copy, Set.of());
+    LossCheck check() {
+        return this.check;
     }
 
     /**
@@ -303,26 +380,22 @@ public final class ValueJson {
 
     /**
      * Deserialize the elements of a JSON array, each to its corresponding type.
+     * @param storedMessage whether to reject every property that would be dropped
      * @throws JacksonException if an element does not match its type
      */
-    public @Nullable Object[] readAll(String json, Type[] types) {
+    public @Nullable Object[] readAll(String json, Type[] types, boolean storedMessage) {
+        boolean whole = storedMessage || json.endsWith(WHOLE);
         @Nullable Object[] values = new @Nullable Object[types.length];
         try (JsonParser parser = this.mapper.createParser(json)) {
             boolean more = parser.nextToken() == JsonToken.START_ARRAY;
             for (int i = 0; i < types.length; i++) {
                 more = more && parser.nextToken() != JsonToken.END_ARRAY;
-                values[i] = more ? element(types[i]).readValue(parser) : read("null", types[i]);
+                values[i] = more ? this.check.read((reader) -> reader
+                    .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                    .readValue(parser), type(types[i]), () -> tree(json), whole) : read("null", types[i]);
             }
         }
         return values;
-    }
-
-    /**
-     * Return a reader for one array element. The reader does not fail if more elements
-     * follow.
-     */
-    private ObjectReader element(Type type) {
-        return this.mapper.readerFor(type(type)).without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     }
 
     /**
@@ -335,7 +408,7 @@ public final class ValueJson {
 
     /** Introspect a type in advance, because its first use is slow. */
     void prepare(Type type) {
-        this.mapper.readerFor(type(type)).readTree(this.mapper.writerFor(type(type)).writeValueAsBytes(null));
+        this.stored.readerFor(type(type)).readTree(this.stored.writerFor(type(type)).writeValueAsBytes(null));
     }
 
     private static boolean isVoid(Type type) {
@@ -344,12 +417,6 @@ public final class ValueJson {
 
     private JavaType type(Type type) {
         return this.mapper.constructType(type);
-    }
-
-    private interface UnknownProperties {
-
-        void found(Class<?> owner, String name);
-
     }
 
     /** Recovers from some deserialization problems, and explains others more clearly. */
@@ -382,9 +449,9 @@ public final class ValueJson {
         public boolean handleUnknownProperty(DeserializationContext context, JsonParser parser,
                 @Nullable ValueDeserializer<?> deserializer, Object owner, String name) {
             Class<?> type = (owner instanceof Class<?> known) ? known : owner.getClass();
-            if (context.getAttribute(UnknownProperties.class) instanceof UnknownProperties listener
+            if (context.getAttribute(LossCheck.class) instanceof LossCheck.Unread unread
                     && !parser.hasToken(JsonToken.VALUE_NULL)) {
-                listener.found(type, name);
+                unread.properties().add(Map.entry(type, name));
             }
             String capitalized = StringUtils.capitalize(name);
             boolean isComputed = context.getAttribute(OBJECTS) != null

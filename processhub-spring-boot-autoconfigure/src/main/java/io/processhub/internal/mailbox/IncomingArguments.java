@@ -71,7 +71,7 @@ public sealed interface IncomingArguments {
 
         @Override
         public @Nullable Object[] values(Type[] types) {
-            return fit(types) ? this.live : this.json.readAll(text(), types);
+            return fit(types) ? this.live : this.json.readAll(text(), types, false);
         }
 
         private boolean fit(Type[] types) {
@@ -88,12 +88,19 @@ public sealed interface IncomingArguments {
 
     }
 
-    /** Arguments that are serialized as JSON. */
-    record Serialized(String text, ValueJson json) implements IncomingArguments {
+    /**
+     * Arguments that are serialized as JSON. Those of a stored message are read whole or
+     * not at all.
+     */
+    record Serialized(String text, ValueJson json, boolean stored) implements IncomingArguments {
+
+        public Serialized(String text, ValueJson json) {
+            this(text, json, false);
+        }
 
         @Override
         public @Nullable Object[] values(Type[] types) {
-            return this.json.readAll(this.text, types);
+            return this.json.readAll(this.text, types, this.stored);
         }
 
     }

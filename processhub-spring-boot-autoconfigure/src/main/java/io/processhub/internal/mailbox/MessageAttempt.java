@@ -64,7 +64,7 @@ public record MessageAttempt(StoredMessage message, MessageOutbox outbox, Boolea
     public IncomingCall toCall(MemberId self, ValueJson json, Map<String, String> context) {
         context.put(DeclaredExceptions.CONTEXT_ENTRY, "");
         return new IncomingCall(self, this.message.receiver(), 0, 0, this.message.call().method(),
-                new IncomingArguments.Serialized(this.message.call().args(), json),
+                new IncomingArguments.Serialized(this.message.call().args(), json, true),
                 System.nanoTime() + Long.MAX_VALUE / 2, this, context);
     }
 
@@ -89,7 +89,8 @@ public record MessageAttempt(StoredMessage message, MessageOutbox outbox, Boolea
         }
         end(switch (failure.reason()) {
             case NOT_SUPPORTED -> Verdict.UNSUPPORTED;
-            case CHILD_THREW, NOT_SERIALIZABLE -> (failure.exception() != null) ? Verdict.REFUSED : Verdict.FAILED;
+            case NOT_SERIALIZABLE -> failure.notExecuted() ? Verdict.UNSUPPORTED : Verdict.FAILED;
+            case CHILD_THREW -> (failure.exception() != null) ? Verdict.REFUSED : Verdict.FAILED;
             default -> Verdict.INTERRUPTED;
         }, failure.text());
     }

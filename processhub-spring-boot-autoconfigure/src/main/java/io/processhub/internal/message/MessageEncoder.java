@@ -39,6 +39,9 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
 
     private static final Instant LATEST = Instant.parse("9999-12-31T23:59:59Z");
 
+    private static final Type CONTEXT = ResolvableType.forClassWithGenerics(Map.class, String.class, String.class)
+        .getType();
+
     private record Recorded(Method method, @Nullable Object[] args) {
     }
 
@@ -59,7 +62,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         return new StoredMessage((name != null) ? this.slots.apply(ChildKey.of(call.receiver()), name) : id, id, sender,
                 call,
                 (compensation != null) ? ValueJson.PLAIN.write(record(compensation.target()), Invocation.class) : null,
-                ValueJson.PLAIN.write(context.apply(call), Object.class), now.toEpochMilli(), dueAt,
+                ValueJson.PLAIN.write(context.apply(call), CONTEXT), now.toEpochMilli(), dueAt,
                 StoredMessage.Status.PENDING, 0, null);
     }
 
@@ -94,13 +97,13 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
 
     private String arguments(@Nullable Object[] args, Type[] types) {
         try {
-            String text = this.json.writeAll(args, types);
+            String text = this.json.writeAllStored(args, types);
             int size = text.getBytes(StandardCharsets.UTF_8).length;
             if (size > this.maxSize) {
                 throw new IllegalArgumentException("The arguments of the message are too large: " + size
                         + " bytes (expected: at most " + this.maxSize + ", which is processhub.messages.max-size)");
             }
-            this.json.readAll(text, types);
+            this.json.readAll(text, types, true);
             return text;
         }
         catch (JacksonException ex) {
@@ -128,8 +131,8 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         Map<String, String> context = contextOf(failed);
         context.put(MessageAttempt.FAILURE, cause);
         String id = TextDigest.of(failed.id()).toString();
-        return new StoredMessage(id, id, failed.call().receiver(), call, null,
-                ValueJson.PLAIN.write(context, Object.class), now, 0, StoredMessage.Status.PENDING, 0, null);
+        return new StoredMessage(id, id, failed.call().receiver(), call, null, ValueJson.PLAIN.write(context, CONTEXT),
+                now, 0, StoredMessage.Status.PENDING, 0, null);
     }
 
 }

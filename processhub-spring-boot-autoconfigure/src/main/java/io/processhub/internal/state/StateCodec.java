@@ -156,7 +156,8 @@ public final class StateCodec {
             unknown.forEach((owner, names) -> {
                 if (strict) {
                     throw new IllegalStateException("The state has the fields " + names + ", which " + owner.getName()
-                            + " does not have. Deploy a version that has them, or rename or remove them in a @StateVersion migration");
+                            + " does not have. Deploy a version that has them, or rename or remove them in a @StateVersion migration."
+                            + " If they are values of getters that have been removed, name them in @JsonIgnoreProperties");
                 }
                 if (this.warned.add(owner)) {
                     log.warn("The stored state of child {} has the fields {}, which {} does not have. Their values are"

@@ -5,7 +5,10 @@ import java.lang.reflect.Type;
 import io.processhub.Json;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogRateLimiter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 import tools.jackson.core.JacksonException;
 
 import org.springframework.core.ResolvableType;
@@ -17,6 +20,10 @@ import org.springframework.core.ResolvableType;
  * @param json the JSON codec
  */
 public record ArgsJson(ValueJson json) {
+
+    private static final Logger log = EscapingLogger.of(ArgsJson.class);
+
+    private static final LogRateLimiter warnings = new LogRateLimiter();
 
     /**
      * Serialize arguments and verify that they can be read back. Unknown properties are
@@ -80,10 +87,28 @@ public record ArgsJson(ValueJson json) {
 
     private @Nullable Object read(String json, Type type) {
         try {
-            return this.json.read(json, type);
+            return readOrWarn(json, type);
         }
         catch (JacksonException ex) {
             throw new ChildTypes.InvalidArgsException(ArgsError.of(json, type, ex));
+        }
+    }
+
+    /**
+     * Stored arguments are never rewritten, so they lose nothing, and may be several
+     * versions old.
+     */
+    private @Nullable Object readOrWarn(String json, Type type) {
+        try {
+            return this.json.read(json, type);
+        }
+        catch (JacksonException ex) {
+            Object args = this.json.readLeniently(json, type);
+            String suppressed = warnings.next(type.getTypeName(), System.nanoTime());
+            if (suppressed != null) {
+                log.warn("A child ignores one of its stored arguments{}: {}", suppressed, ex.getOriginalMessage());
+            }
+            return args;
         }
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.stream.BaseStream;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.processhub.CallOptions;
 import io.processhub.CallTimeout;
@@ -31,7 +32,6 @@ import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.ValueJson;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
@@ -264,13 +264,8 @@ public final class ChildClient implements InvocationHandler {
     }
 
     private boolean isSerializable(@Nullable Object[] args, Target target) {
-        try {
-            this.json.writeAll(args, target.signature().parameters());
-            return true;
-        }
-        catch (JacksonException ex) {
-            return false;
-        }
+        return IntStream.range(0, args.length)
+            .allMatch((i) -> this.json.isWritable(args[i], target.signature().parameters()[i]));
     }
 
     private static boolean isNotSupported(Throwable failure) {

@@ -31,8 +31,7 @@ class ExternalJsonTest {
 
     @Test
     void missingPropertiesGetDefaultsUnlessRequired() {
-        assertThat(JSON.read("{\"name\":\"a\",\"gone\":1}", Newer.class))
-            .isEqualTo(new Newer("a", 0, Optional.empty(), false));
+        assertThat(JSON.read("{\"name\":\"a\"}", Newer.class)).isEqualTo(new Newer("a", 0, Optional.empty(), false));
         assertThatExceptionOfType(JacksonException.class).isThrownBy(() -> JSON.read("{}", Strict.class))
             .withMessageContaining("retries");
     }

@@ -19,6 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
@@ -207,6 +209,68 @@ class StateCodecTest {
         assertThat(copy(basket)).isEqualTo(basket);
         basket.owner = "b";
         assertRejected(basket, "state.owner");
+    }
+
+    @Test
+    void computedValueIsNotStored() {
+        record Account(long cents) {
+            public boolean isOverdrawn() {
+                return this.cents < 0;
+            }
+        }
+        assertThat(new Account(-1).isOverdrawn()).isTrue();
+        assertThat(this.codec.write(KEY, new Account(-1), Account.class)).asString(StandardCharsets.UTF_8)
+            .isEqualTo("{\"cents\":-1}");
+        assertThat(readStrictly("{'cents':-1,'overdrawn':true}", Account.class)).isEqualTo(new Account(-1));
+    }
+
+    @Test
+    void fieldThatBecameAComputedValueIsNotDropped() {
+        record Account(long amount) {
+            public long getCents() {
+                return this.amount;
+            }
+        }
+        assertThat(((Account) readStrictly("{'amount':5,'cents':5}", Account.class)).getCents()).isEqualTo(5);
+        assertThatExceptionOfType(ChildStateException.class)
+            .isThrownBy(() -> readStrictly("{'cents':5}", Account.class));
+    }
+
+    @Test
+    void computedTypeIdIsStored() {
+        assertThat(this.codec.read(KEY, this.codec.write(KEY, new Circle(1), Figure.class), Figure.class))
+            .isEqualTo(new Circle(1));
+    }
+
+    @Test
+    void storedFieldIsDroppedOnlyIfItIsIgnoredByName() {
+        @JsonIgnoreProperties(value = "overdrawn", ignoreUnknown = true)
+        record Account(long cents, @JsonIgnoreProperties(ignoreUnknown = true) @Nullable Animal pet) {
+        }
+        assertThat(readStrictly("{'cents':1,'overdrawn':false}", Account.class)).isEqualTo(new Account(1, null));
+        for (String json : List.of("{'extra':2,'cents':1}", "{'cents':1,'pet':{'extra':2}}")) {
+            assertThatExceptionOfType(ChildStateException.class).isThrownBy(() -> readStrictly(json, Account.class))
+                .withMessageContaining("extra");
+        }
+    }
+
+    private Object readStrictly(String json, Class<?> type) {
+        return this.codec.read(KEY, json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type, true);
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXISTING_PROPERTY, property = "kind")
+    @JsonSubTypes(@JsonSubTypes.Type(value = Circle.class, name = "circle"))
+    interface Figure {
+
+        String getKind();
+
+    }
+
+    record Circle(int radius) implements Figure {
+        @Override
+        public String getKind() {
+            return "circle";
+        }
     }
 
     static final class Basket extends ArrayList<String> {
