@@ -11,16 +11,15 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionOperations;
 
 @HubProcess("copier")
-record Copier(State<Long> position, TransactionOperations transactions,
-        JdbcTemplate jdbc) implements ChildProcess<Void> {
+record Copier(State<Long> total, TransactionOperations transactions, JdbcTemplate jdbc) implements ChildProcess<Void> {
 
     public void run(ChildContext<Void> child) throws InterruptedException {
         while (child.isActive()) {
             transactions.executeWithoutResult((status) -> {
-                for (long id : jdbc.queryForList("select id from source where id > ? order by id limit 100", Long.class,
-                        position.orElse(0L))) {
+                for (long id : jdbc.queryForList("select id from source where not copied limit 100", Long.class)) {
                     jdbc.update("insert into target values (?)", id);
-                    position.set(id);
+                    jdbc.update("update source set copied = true where id = ?", id);
+                    total.set(total.orElse(0L) + 1);
                 }
             });
             child.sleep(Duration.ofMillis(100));

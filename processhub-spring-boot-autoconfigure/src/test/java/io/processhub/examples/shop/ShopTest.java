@@ -1,6 +1,13 @@
 package io.processhub.examples.shop;
 
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import javax.sql.DataSource;
 
 import io.processhub.support.H2Databases;
 import io.processhub.test.ChildTestKit;
@@ -63,17 +70,29 @@ class ShopTest {
     }
 
     @Test
-    void copierContinuesFromItsPosition() {
-        JdbcTemplate jdbc = new JdbcTemplate(H2Databases.inMemory());
+    void copierCopiesRowsWhoseIdsCommitOutOfOrder() throws SQLException {
+        DataSource database = H2Databases.inMemory();
+        JdbcTemplate jdbc = new JdbcTemplate(database);
         jdbc.execute(
-                "create table source as select x as id from system_range(1, 250); create table target (id bigint)");
+                "create table source (id bigint generated always as identity, copied boolean default false); create table target (id bigint)");
+        List<Connection> writers = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            writers.add(database.getConnection());
+            writers.getLast().setAutoCommit(false);
+            try (Statement insert = writers.getLast().createStatement()) {
+                insert.execute("insert into source (copied) select false from system_range(1, 250)");
+            }
+        }
         try (ChildTestKit copier = ChildTestKit.ofType(Copier.class, "copier", null)
             .with(jdbc, TransactionOperations.withoutTransaction())
-            .state(20L)
             .start()) {
-            copier.timePasses(Duration.ofSeconds(1));
-            assertThat(copier.savedState()).contains(250L);
-            assertThat(jdbc.queryForList("select id from target")).hasSize(230);
+            for (Connection writer : writers.reversed()) {
+                writer.commit();
+                writer.close();
+                copier.timePasses(Duration.ofSeconds(1));
+            }
+            assertThat(jdbc.queryForList("select id from target", Long.class)).hasSize(1000).doesNotHaveDuplicates();
+            assertThat(copier.savedState()).contains(1000L);
         }
     }
 
