@@ -41,6 +41,7 @@ import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.mailbox.ChildObserver;
+import io.processhub.internal.message.ReactiveTransactions;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.StateSettings;
@@ -345,6 +346,10 @@ public final class HubBeans {
             store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), stateRows(durable),
                     types::isDurable, get(DurableStores.class).monitor());
         }
+        if (store.database() != null) {
+            ReactiveTransactions.observe(this.factory);
+        }
+        types.warnAboutTransactions(store.database() != null);
         return this.properties.toKeeping(store, this.application.serializer().getIfAvailable(types::stateSerializer),
                 clock());
     }

@@ -3,6 +3,7 @@ package io.processhub.internal.autoconfigure;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
 import io.processhub.internal.hub.ChildrenLifecycle;
+import io.processhub.internal.message.ThreadTransactions;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleChild;
 import io.processhub.internal.transaction.TransactionManagerObserver;
@@ -56,6 +57,11 @@ public class HubConfiguration {
         @Bean
         static TransactionManagerObserver processHubTransactionObserver() {
             return new TransactionManagerObserver();
+        }
+
+        @Bean
+        static ThreadTransactions processHubThreadTransactions() {
+            return new ThreadTransactions();
         }
 
     }

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
@@ -12,6 +11,7 @@ import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.TransactionParticipant;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
@@ -27,43 +27,30 @@ final class CallerTransaction implements TransactionSynchronization {
     /** The number of receivers to notify after the commit. Polling finds any others. */
     private static final int MAX_NOTIFIED = 1000;
 
-    private final String sender = newSender();
-
     private final Set<ChildKey> receivers = new LinkedHashSet<>();
 
     private final MessageDelivery delivery;
 
     private final TransactionalStore.SharedTransaction shared;
 
-    /**
-     * Whether a change may have followed the commit, as it does in an {@code afterCommit}
-     * callback.
-     */
+    /** Whether a change may have followed the commit of an untracked transaction. */
     private boolean late;
+
+    private boolean committed;
 
     private CallerTransaction(MessageDelivery delivery, TransactionalStore.SharedTransaction shared) {
         this.delivery = delivery;
         this.shared = shared;
     }
 
-    private static String newSender() {
-        return "@caller/" + UUID.randomUUID();
-    }
-
-    /**
-     * Return the sender of the current transaction's messages, which keep their order.
-     */
-    static String sender(MessageDelivery delivery) {
-        return isOpen() ? current(delivery).sender : newSender();
-    }
-
     /** Apply a change in the current transaction, or commit it if there is none. */
     static void add(MessageChange change, MessageDelivery delivery) {
-        if (!isOpen()) {
+        List<ConnectionHolder> connections = connections();
+        if (connections == null) {
             delivery.commit(List.of(change));
             return;
         }
-        CallerTransaction transaction = current(delivery);
+        CallerTransaction transaction = current(delivery, connections);
         transaction.shared.add(change);
         transaction.late = true;
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
@@ -73,15 +60,22 @@ final class CallerTransaction implements TransactionSynchronization {
     }
 
     /**
-     * Spring reports a transaction during its {@code afterCommit} callbacks, when JPA has
-     * already restored auto-commit.
+     * Return the connections of the innermost transaction, or {@code null} if none is
+     * open.
      */
-    private static boolean isOpen() {
-        return TransactionParticipant.isTransactionActive() && TransactionSynchronizationManager.getResourceMap()
-            .values()
-            .stream()
-            .noneMatch((bound) -> bound instanceof ConnectionHolder holder && !holder.isSynchronizedWithTransaction()
-                    && isAutoCommit(holder));
+    private static @Nullable List<ConnectionHolder> connections() {
+        List<Object> resources = ThreadTransactions.resources();
+        if (resources == null) {
+            return null;
+        }
+        List<ConnectionHolder> connections = resources.stream()
+            .filter(ConnectionHolder.class::isInstance)
+            .map(ConnectionHolder.class::cast)
+            .toList();
+        // JPA restores auto-commit before the callbacks that follow its commit.
+        boolean ended = !ThreadTransactions.isTracked() && connections.size() == 1
+                && !connections.getFirst().isSynchronizedWithTransaction() && isAutoCommit(connections.getFirst());
+        return ended ? null : connections;
     }
 
     private static boolean isAutoCommit(ConnectionHolder holder) {
@@ -93,21 +87,25 @@ final class CallerTransaction implements TransactionSynchronization {
         }
     }
 
-    private static CallerTransaction current(MessageDelivery delivery) {
-        for (TransactionSynchronization known : TransactionSynchronizationManager.getSynchronizations()) {
+    private static CallerTransaction current(MessageDelivery delivery, List<ConnectionHolder> connections) {
+        boolean synchronizes = TransactionSynchronizationManager.isSynchronizationActive();
+        for (TransactionSynchronization known : synchronizes ? TransactionSynchronizationManager.getSynchronizations()
+                : List.<TransactionSynchronization>of()) {
             if (known instanceof CallerTransaction joined && joined.delivery == delivery) {
                 return joined;
             }
         }
         boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
-        for (Object bound : TransactionSynchronizationManager.getResourceMap().values()) {
-            TransactionalStore.SharedTransaction shared = (!readOnly && bound instanceof ConnectionHolder holder)
-                    ? delivery.requireDatabase().join(holder.getConnection()) : null;
-            if (shared != null) {
-                CallerTransaction joined = new CallerTransaction(delivery, shared);
+        // Of several connections, the one that an untracked transaction commits is
+        // unknown.
+        TransactionalStore.SharedTransaction shared = (!readOnly && connections.size() == 1)
+                ? delivery.requireDatabase().join(connections.getFirst().getConnection()) : null;
+        if (shared != null) {
+            CallerTransaction joined = new CallerTransaction(delivery, shared);
+            if (synchronizes) {
                 TransactionSynchronizationManager.registerSynchronization(joined);
-                return joined;
             }
+            return joined;
         }
         throw new ProcessHubException("The message cannot be part of the current Spring transaction, because "
                 + (readOnly ? "that transaction is read-only" : TransactionParticipant.OTHER_DATABASE) + ".");
@@ -119,9 +117,17 @@ final class CallerTransaction implements TransactionSynchronization {
     }
 
     @Override
+    public void afterCommit() {
+        this.committed = true;
+    }
+
+    @Override
     public void afterCompletion(int status) {
-        if (status == STATUS_COMMITTED) {
-            if (this.late) {
+        // Spring commits nothing for a method that joined a transaction which had already
+        // ended.
+        boolean joinedEnded = this.committed && status == STATUS_UNKNOWN;
+        if (status == STATUS_COMMITTED || joinedEnded) {
+            if (this.late || joinedEnded) {
                 this.shared.commitLateChanges();
             }
             this.receivers.forEach(this.delivery::notifyReceiver);

@@ -2,6 +2,7 @@ package io.processhub.internal.message;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -30,6 +31,11 @@ public final class MessageSender {
     private static final long COUNT_VALIDITY = Duration.ofSeconds(1).toNanos();
 
     private static final int MAX_COUNTS = 10_000;
+
+    /**
+     * Outside a child, each thread is a sender, so that its messages keep their order.
+     */
+    private static final String THREAD_PREFIX = "@caller/" + UUID.randomUUID() + "/";
 
     private final String hubId;
 
@@ -66,7 +72,7 @@ public final class MessageSender {
         // timers of its own start.
         StateRow row = (child != null) ? child.row() : null;
         ChildKey running = (row != null) ? row.key() : (child != null) ? child.key() : ChildThread.currentKey();
-        String sender = (running != null) ? running.value() : CallerTransaction.sender(this.delivery);
+        String sender = (running != null) ? running.value() : THREAD_PREFIX + Thread.currentThread().threadId();
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), this::context);
@@ -80,6 +86,7 @@ public final class MessageSender {
     }
 
     private void add(MessageChange change) {
+        ReactiveTransactions.requireNone();
         if (!UnitOfWork.addToCurrent(change, this.delivery)) {
             CallerTransaction.add(change, this.delivery);
         }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * A message as it is stored. Times are in milliseconds since 1970.
  *
  * @param slot identifies the row: the ID, or a hash of the receiver and the name
- * @param sender the sending child, or a unique text for a transaction outside a child;
- * the messages of one sender keep their order
+ * @param sender the sending child, or a unique text for a thread outside a child; the
+ * messages of one sender keep their order
  * @param compensation the {@link Invocation} to send if this message fails, as JSON
  * @param context the entries that are propagated from the sender, as JSON
  * @param dueAt when the message is due, or 0 if it has no delay, so that its order

@@ -1,10 +1,13 @@
 package io.processhub.internal.type;
 
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
@@ -16,13 +19,20 @@ import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.framework.AopConfigException;
+import org.springframework.aop.framework.ProxyConfig;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.AbstractBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * The bean definition of a class or bean method that is annotated with
@@ -192,6 +202,39 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
 
     boolean hasState() {
         return Handover.class.isAssignableFrom(this.type) || hasAlarms() || this.stateType != null;
+    }
+
+    boolean isTransactional() {
+        return Stream
+            .<AnnotatedElement>concat(Stream.of(this.type),
+                    Stream.of(ReflectionUtils.getUniqueDeclaredMethods(this.type)))
+            .flatMap((element) -> MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
+                .stream())
+            .anyMatch((found) -> found.getType().getSimpleName().equals("Transactional"));
+    }
+
+    /**
+     * Let Spring create the proxy class of a final class now, instead of at the first
+     * call.
+     */
+    void requireProxyable() {
+        if (!Modifier.isFinal(this.type.getModifiers()) || !(this.beans instanceof AbstractBeanFactory factory)) {
+            return;
+        }
+        try {
+            Class<?> exposed = this.type;
+            for (BeanPostProcessor processor : factory.getBeanPostProcessors()) {
+                if (processor instanceof SmartInstantiationAwareBeanPostProcessor proxies
+                        && processor instanceof ProxyConfig) {
+                    exposed = proxies.determineBeanType(exposed, this.beanName);
+                }
+            }
+        }
+        catch (AopConfigException ex) {
+            throw new HubStartException("Child type '" + this.name + "': " + this.type.getName()
+                    + " is a record or a final class, so Spring cannot apply @Transactional or other advice to it.",
+                    "Make it a class that is not final, or remove the annotation and use a TransactionTemplate.", ex);
+        }
     }
 
     boolean hasAlarms() {

@@ -195,10 +195,26 @@ public final class SpringChildTypes
      */
     @Override
     public void afterSingletonsInstantiated() {
+        this.types.values().forEach(ChildType::requireProxyable);
         this.types.values()
             .forEach((type) -> ScopedValue
                 .where(BUILDING, new EarlyContext(ChildSpec.of("none", "none", null), null, type.stateType()))
                 .run(() -> new ChildDependencies(type.beans()).require(type.beanName())));
+    }
+
+    /**
+     * Warn about the types whose transactions cannot include their {@link State}. They
+     * can still read it.
+     */
+    public void warnAboutTransactions(boolean hasDatabase) {
+        for (ChildType type : this.types.values()) {
+            if (type.stateType() != null && !(hasDatabase && type.annotation().durable()) && type.isTransactional()) {
+                log.warn(
+                        "Child type '{}' uses @Transactional, but its State is not stored in the application's database, so changing it in a transaction will fail. {}, or change the State outside the transaction.",
+                        type.name(), hasDatabase ? "Remove durable = false from @HubProcess"
+                                : "Set processhub.durability.store to jdbc");
+            }
+        }
     }
 
     private static boolean belongsTo(String hub, List<String> hubs, HubProcess annotation, Class<?> type) {
