@@ -13,8 +13,6 @@ public class RecordingClusterListener implements Cluster.Listener {
 
     private final List<List<String>> changes = new CopyOnWriteArrayList<>();
 
-    public volatile int protocol;
-
     private final List<String> selves = new CopyOnWriteArrayList<>();
 
     public final List<Message> undelivered = new CopyOnWriteArrayList<>();
@@ -26,8 +24,8 @@ public class RecordingClusterListener implements Cluster.Listener {
     public final List<Message> messages = Collections.synchronizedList(new ArrayList<>());
 
     @Override
-    public void nodesChanged(String self, List<String> nodes, int protocol) {
-        this.protocol = protocol;
+    public void nodesChanged(String self, List<String> nodes) {
+
         this.selves.add(self);
         this.changes.add(nodes);
     }

@@ -19,7 +19,6 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
-import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumProtocol;
 import io.processhub.internal.registry.MapCalls;
@@ -126,10 +125,7 @@ final class PauseRequests {
         if (ChildTraits.of(key).startsOnDemand()) {
             return new ChildError.Refused(key, "an entity cannot be paused or resumed, because any call activates it");
         }
-        if (this.member.membership().protocol() < Message.PAUSE_PROTOCOL) {
-            return new ChildError.Refused(key, "children can be paused and resumed only when every member runs "
-                    + "a version of ProcessHub that supports it; finish the upgrade first");
-        }
+
         return this.quorum.status().isMissing() ? this.quorum.status().noQuorumError(key) : null;
     }
 
@@ -163,7 +159,7 @@ final class PauseRequests {
     }
 
     private boolean write(Change change, @Nullable ChildRecord row) {
-        // Check again, because a member with an older version may have joined.
+        // Check again, because the quorum may have been lost.
         ChildError error = rejection(change.key);
         if (error != null) {
             end(change, error);

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.CallOptions;
-import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.Handover;
 import io.processhub.Hub;
@@ -148,15 +147,7 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
     private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
             @Nullable Object[] args, Duration timeout, @Nullable String idempotencyKey) {
         HubRun run = this.hub.run();
-        boolean entity = EntityKeys.isEntity(key);
-        if ((entity || idempotencyKey != null) && !run.isUpgraded()) {
-            return CompletableFuture.failedFuture(new ChildCallException(key, ChildCallException.Reason.NOT_SUPPORTED,
-                    "child '" + key
-                            + "': the call was not sent, because entities and idempotency keys are available only"
-                            + " when every member runs a version of ProcessHub that supports them",
-                    null));
-        }
-        if (entity) {
+        if (EntityKeys.isEntity(key)) {
             // Start accepting children now. An ApplicationRunner that calls an entity
             // would otherwise wait for the application to become ready, which needs that
             // runner to return.

@@ -253,7 +253,7 @@ public final class HubLifecycle
         try {
             if (this.running) {
                 this.sources.end();
-                runShutdownStep(this.hub.run()::handOver);
+                runShutdownStep(this.hub.run().departure()::handOver);
             }
         }
         finally {

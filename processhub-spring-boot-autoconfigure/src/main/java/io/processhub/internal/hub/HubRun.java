@@ -2,28 +2,20 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.processhub.ChildEnding;
 import io.processhub.ChildKey;
-import io.processhub.ChildRecord;
 import io.processhub.HubNotRunningException;
 import io.processhub.LoadSampling;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.ProcessHubEvent;
-import io.processhub.ProcessHubException;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.call.CallRoutes;
 import io.processhub.internal.call.CallerContext;
@@ -39,7 +31,6 @@ import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.entity.Entities;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.GuardedObserver;
@@ -48,16 +39,10 @@ import io.processhub.internal.message.MessagePoller;
 import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
-import io.processhub.internal.protocol.ArbiterRecord;
-import io.processhub.internal.protocol.CallMessage;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
-import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.query.WatchNotifications;
 import io.processhub.internal.query.Watches;
 import io.processhub.internal.registry.RegistryView;
@@ -98,16 +83,11 @@ final class HubRun {
     /** Each start of the hub gets its own range of 2<sup>40</sup> request numbers. */
     private static final int REQUEST_NUMBER_BITS = 40;
 
-    /** How long shutdown waits for the arbiter to record this member's departure. */
-    private static final Duration ARBITER_TIMEOUT = Duration.ofSeconds(2);
-
     private final String hubId;
 
     private final Cluster cluster;
 
-    private final RegistryMap map;
-
-    private final Arbiter arbiter;
+    private final Departure departure;
 
     private final HubListener listener;
 
@@ -125,12 +105,6 @@ final class HubRun {
     private final OperatorCommandRouter operatorCommands;
 
     private final HubCoordinator coordinator;
-
-    /**
-     * Whether the handover of the children has begun. Guarded by the lock of
-     * {@link HubLifecycle}.
-     */
-    private boolean handedOver;
 
     private final boolean arbitrated;
 
@@ -160,10 +134,9 @@ final class HubRun {
 
     private final MessagePoller messagePoller;
 
-    private final StallReports stalls = new StallReports(this::localStalls, this::broadcast);
+    private final StallReports stalls;
 
-    /** The lowest protocol version of the nodes. */
-    private volatile int protocol = Message.PROTOCOL;
+    private final ChildLocator locator;
 
     private final HubLoop loop;
 
@@ -202,8 +175,7 @@ final class HubRun {
         this.notifications = new WatchNotifications(watches, cluster);
         this.hubId = settings.hubId();
         this.cluster = cluster;
-        this.map = map;
-        this.arbiter = arbiter;
+
         this.listener = listener;
         this.timer = new HubTimer(this.hubId);
         this.childTimers = new ChildTimers(states.entities());
@@ -219,6 +191,7 @@ final class HubRun {
         this.ownership = new Ownership(strategies, strategies, this.view, this.coordinator::load);
         this.gate = new RequestGate(this.hubId, self.id(), this.coordinator);
 
+        this.locator = new ChildLocator(self.id(), this.coordinator, this.ownership, this.view, map, this.gate);
         this.operatorCommands = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate,
                 cluster, this::operate, this.executor);
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
@@ -230,7 +203,7 @@ final class HubRun {
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
         this.calls = new HubCalls(this.hubId,
                 new CallRoutes(self.id(), this.view, this.coordinator::members, () -> this.coordinator.quorum().held(),
-                        this::read, this.entities::activate, this::activatingMember, this::isRejoining),
+                        this.locator::read, this.entities::activate, this.locator::activatingMember, this::isRejoining),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
         this.delivery = new MessageDelivery(self.id(), states, types.json(), this.calls, (key) -> mailbox(key, false));
@@ -246,17 +219,19 @@ final class HubRun {
         this.threads = new ChildThreads(
                 new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls, guardedObserver,
                         this.calls::merge, this::onChildInput, listener, strategies, leaving,
-                        new ExecutionMonitor(execution), this.childTimers, this::isUpgraded, this.delivery::deliver),
-                this::isClaimed);
+                        new ExecutionMonitor(execution), this.childTimers, () -> true, this.delivery::deliver),
+                this.locator::isClaimed);
+        this.stalls = new StallReports(self.id(), this.coordinator, this.threads, cluster);
         this.maintenance = new StateMaintenance(this.threads, checkpoints, types, cluster::isMerging);
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
                 () -> this.calls.isQuiet() && cluster.isIdle());
 
-        EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, this.arbiter, this.view, this.requests,
-                this::drained, listener, this.threads, new CheckpointCleaner(states.store(), types, this.view),
-                this::post);
+        this.departure = new Departure(this.hubId, this, this.drain, arbiter, listener);
+        EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, arbiter, this.view, this.requests,
+                this.departure::drained, listener, this.threads,
+                new CheckpointCleaner(states.store(), types, this.view), this::post);
         this.loop = new HubLoop(this.hubId, this.coordinator, (effects) -> {
             updateQuorumGuard(guard);
             performer.executeAll(effects);
@@ -289,8 +264,7 @@ final class HubRun {
 
     /** Return whether this member may activate entities and start schedules. */
     private boolean isReady() {
-        return isUpgraded() && this.gate.isOpen() && this.coordinator.quorum().held()
-                && !isRejoining(System.nanoTime());
+        return this.gate.isOpen() && this.coordinator.quorum().held() && !isRejoining(System.nanoTime());
     }
 
     /**
@@ -299,48 +273,6 @@ final class HubRun {
      */
     private CompletionStage<?> activateForCaller(ChildKey key) {
         return this.gate.isOpen() ? this.entities.activate(key) : CompletableFuture.allOf();
-    }
-
-    private @Nullable MemberId activatingMember(ChildKey key) {
-        if (!ChildTraits.of(key).startsOnDemand() || !this.coordinator.quorum().held()
-                || !this.coordinator.effectiveSettings().strategies().usesRanges()) {
-            return null;
-        }
-        List<Member> owners = this.ownership.distribution()
-            .owners(List.of(EntityKeys.spec(key)), this.coordinator.acceptingMembers(), 1)
-            .getOrDefault(key, List.of());
-        // A call for this member stays queued, so that a timeout can report it as not
-        // executed.
-        return (owners.isEmpty() || owners.getFirst().id().equals(this.self.id())) ? null : owners.getFirst().id();
-    }
-
-    private CompletionStage<@Nullable ChildRecord> read(ChildKey key) {
-        return this.map.apply(List.of(RegistryCommand.read(key))).thenApply(List::getFirst);
-    }
-
-    /**
-     * Look up how a child ended. The registry map is read unless the view has the
-     * tombstone, because members do not pass tombstones on to a member that joins later.
-     */
-    CompletableFuture<Optional<ChildEnding>> ended(ChildKey key) {
-        Optional<ChildEnding> known = Ending.of(this.view.get(key));
-        if (known.isPresent()) {
-            return CompletableFuture.completedFuture(known);
-        }
-        this.gate.requireChanges();
-        // Run the caller's callbacks on a thread of their own, not on one of Hazelcast's.
-        return read(key).handleAsync((@Nullable ChildRecord row, @Nullable Throwable failure) -> {
-            if (failure != null) {
-                throw new ProcessHubException(
-                        "Failed to read the registry record of child '" + key + "': " + FailureText.withRoot(failure));
-            }
-            return Ending.of(row);
-        }, Threads.virtual("processhub-answer")::start).toCompletableFuture();
-    }
-
-    private boolean isClaimed(ChildKey key) {
-        ChildRecord row = this.view.get(key);
-        return row != null && row.claimOf(this.self.id()) != null;
     }
 
     private @Nullable ChildMailbox mailbox(ChildKey key, boolean standingBy) {
@@ -359,7 +291,7 @@ final class HubRun {
         post(signal);
     }
 
-    private void post(CoordinatorInput signal) {
+    void post(CoordinatorInput signal) {
         this.loop.post(signal);
     }
 
@@ -377,7 +309,7 @@ final class HubRun {
             post(new CoordinatorInput.Cordon(true));
         }
         this.gate.open();
-        this.cluster.open(new ClusterListener(refreshes));
+        this.cluster.open(new ClusterEventDispatcher(this, this.maintenance, refreshes));
         if (before != null) {
             // Mark this member's previous ID as departed. No other member reports that,
             // so its children would otherwise wait ten seconds for a takeover.
@@ -389,7 +321,7 @@ final class HubRun {
         this.timer.add("fire alarms and passivate entities", this.childTimers);
         this.loop.start();
         this.entities.open(this.dueWork);
-        this.entities.startRetention(this.dueWork, this.calls, () -> this.protocol >= Message.TRANSACTION_PROTOCOL);
+        this.entities.startRetention(this.dueWork, this.calls, () -> true);
         if (this.store.database() != null) {
             this.dueWork.start("poll the stored messages", this.messagePoller);
         }
@@ -432,11 +364,16 @@ final class HubRun {
         }
     }
 
+    /** Make {@link #takeChildren} leave the cordon as it is. */
+    void keepCordon() {
+        this.awaitingApplication.set(false);
+    }
+
     private void operate(Operation operation, double weight) {
         switch (operation) {
             case CORDON, UNCORDON -> {
                 this.gate.requireOpen();
-                this.awaitingApplication.set(false);
+                keepCordon();
                 post(new CoordinatorInput.Cordon(operation == Operation.CORDON));
             }
             case WEIGHT -> {
@@ -444,13 +381,13 @@ final class HubRun {
                 post(new CoordinatorInput.Weight(this.self.withWeight(weight).weight()));
             }
             case DRAIN -> {
-                var _ = drain();
+                var _ = this.departure.drain();
             }
         }
     }
 
     /** Handle the permanent loss of the cluster. */
-    private void end(String reason) {
+    void end(String reason) {
         log.error("Hub {} has lost its cluster and is stopping all its children: {}", this.hubId, reason);
         this.gate.end(reason);
         this.listener.accept(new ProcessHubEvent.HubStopping(reason));
@@ -465,27 +402,8 @@ final class HubRun {
      * all have stopped, at most a few seconds after the timeout.
      */
     void stop(Duration timeout) throws InterruptedException {
-        drainOnce(timeout);
+        this.departure.drainOnce(timeout);
         close();
-    }
-
-    /**
-     * Hand the children to other members, but stay in the hub until {@link #stop}, so
-     * that the application can still start, stop, update and call them.
-     */
-    void handOver(Duration timeout) throws InterruptedException {
-        if (!this.drain.done().isDone()) {
-            this.gate.forward();
-        }
-        drainOnce(timeout);
-    }
-
-    private void drainOnce(Duration timeout) throws InterruptedException {
-        if (!this.handedOver) {
-            this.handedOver = true;
-            leave("a stop was requested");
-            this.drain.await(timeout);
-        }
     }
 
     private void close() throws InterruptedException {
@@ -502,36 +420,10 @@ final class HubRun {
         }
         this.cluster.close();
         this.threads.close();
-        releaseArbiter();
+        this.departure.releaseArbiter();
         this.calls.close();
         failAll();
         this.executor.shutdown();
-    }
-
-    /**
-     * Remove this member from the arbiter database's list of members, so that its
-     * replacement does not have to wait for it to time out.
-     */
-    private void releaseArbiter() throws InterruptedException {
-        long deadline = System.nanoTime() + ARBITER_TIMEOUT.toNanos();
-        Effect.CallArbiter request = this.threads.alive().isEmpty() ? this.coordinator.finalRequest(null) : null;
-        try {
-            while (request != null) {
-                ArbiterRecord response = this.arbiter.ask(request)
-                    .toCompletableFuture()
-                    .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                // An unchanged record means that the database ignores writes.
-                request = (response != null && response.number() != request.number())
-                        ? this.coordinator.finalRequest(response) : null;
-            }
-        }
-        catch (ExecutionException | TimeoutException ex) {
-            log.info(
-                    "Hub {}: The arbiter database did not confirm this member's departure, so new members may wait"
-                            + " for processhub.partition-tolerance.database.outage: {}",
-                    this.hubId, FailureText.withRoot(ex));
-        }
-        this.arbiter.release();
     }
 
     private void failAll() {
@@ -541,50 +433,22 @@ final class HubRun {
     }
 
     /**
-     * Hand over the children, unless a drain is already in progress.
-     * @return a future that completes when the drain is complete
-     */
-    CompletableFuture<Void> drain() {
-        if (this.gate.isOpen()) {
-            leave("a drain was requested");
-        }
-        return this.drain.done();
-    }
-
-    private void drained() {
-        if (!this.gate.isForwarding()) {
-            // Fail the pending requests, because the coordinator no longer processes
-            // them.
-            this.requests.failAll(this.gate.closed());
-        }
-        if (this.gate.endedBecause().isEmpty()) {
-            this.drain.report();
-        }
-        this.drain.drained();
-    }
-
-    private void leave(String reason) {
-        this.gate.close();
-        this.awaitingApplication.set(false);
-        this.drain.begin();
-        this.listener.accept(new ProcessHubEvent.HubStopping(reason));
-        post(new CoordinatorInput.Drain(this.gate.isForwarding()));
-    }
-
-    boolean isUpgraded() {
-        return this.protocol >= Message.ENTITY_PROTOCOL;
-    }
-
-    /**
-     * The oldest member polls. During an upgrade all do, because the oldest may not know
-     * messages.
+     * The oldest member polls.
      */
     private boolean pollsMessages() {
-        return this.protocol < Message.TRANSACTION_PROTOCOL || this.coordinator.members()
+        return this.coordinator.members()
             .stream()
             .filter((member) -> !member.isLeaving())
             .limit(1)
             .anyMatch((member) -> member.id().equals(this.self.id()));
+    }
+
+    ChildLocator locator() {
+        return this.locator;
+    }
+
+    Departure departure() {
+        return this.departure;
     }
 
     MessageDelivery delivery() {
@@ -644,21 +508,6 @@ final class HubRun {
         return this.stalls;
     }
 
-    private Message.Stalls localStalls() {
-        Map<String, Long> stalled = new LinkedHashMap<>();
-        this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count.longValue()));
-        return new Message.Stalls(this.self.id(), stalled,
-                this.threads.monitor().blocked((_) -> true, StallReports.MAX_BLOCKED));
-    }
-
-    private void broadcast(Message.Stalls report) {
-        for (Member member : this.coordinator.members()) {
-            if (this.protocol >= Message.TRANSACTION_PROTOCOL && !member.id().equals(this.self.id())) {
-                this.cluster.send(member.node(), report);
-            }
-        }
-    }
-
     Vitals vitals() {
         Map<String, Integer> stalled = new LinkedHashMap<>();
         this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count));
@@ -666,65 +515,6 @@ final class HubRun {
                 this.coordinator.arbiterFailure(), this.arbitrated, stalled, this.store.durableWrites(),
                 this.entities.alarms().plus(this.childTimers.alarms()), this.messagePoller.backlog(),
                 this.childTimers.failedActivation().get());
-    }
-
-    /** Routes the messages and membership changes of the cluster. Never blocks. */
-    private final class ClusterListener implements Cluster.Listener {
-
-        private final SourceRefreshes refreshes;
-
-        ClusterListener(SourceRefreshes refreshes) {
-            this.refreshes = refreshes;
-        }
-
-        @Override
-        public void nodesChanged(String self, List<String> nodes, int protocol) {
-            HubRun.this.protocol = protocol;
-            HubRun.this.store.protocolChanged(protocol);
-            notifications().nodesChanged(self, nodes, protocol);
-            HubRun.this.maintenance.nodesChanged(nodes);
-            post(new CoordinatorInput.NodesChanged(self, nodes, protocol));
-        }
-
-        @Override
-        public void repartitioning(boolean on) {
-            post(new CoordinatorInput.Repartitioning(on));
-        }
-
-        @Override
-        public void received(Message message) {
-            switch (message) {
-                case Message.Hello hello -> {
-                    HubRun.this.maintenance.introduced(hello.member().node());
-                    notifications().renewSoon();
-                    post(new CoordinatorInput.Received(hello));
-                }
-                case Message.Watching watching -> notifications().receive(watching);
-                case Message.Stalls report -> stalls().receive(report);
-                case CallMessage call -> calls().receive(call);
-                case Message.Operate command -> operatorCommands().receive(command);
-                case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);
-                default -> post(new CoordinatorInput.Received(message));
-            }
-        }
-
-        @Override
-        public void undelivered(Message message) {
-            if (message instanceof CallMessage.Calls undelivered) {
-                calls().undelivered(undelivered);
-            }
-        }
-
-        @Override
-        public void absent(String node) {
-            post(new CoordinatorInput.Absent(node));
-        }
-
-        @Override
-        public void ended(String reason) {
-            end(reason);
-        }
-
     }
 
 }

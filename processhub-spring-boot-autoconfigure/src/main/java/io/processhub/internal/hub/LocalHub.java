@@ -255,7 +255,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public CompletableFuture<Optional<ChildEnding>> ended(ChildKey key) {
-        return this.run.ended(key);
+        return this.run.locator().ended(key);
     }
 
     /** Return whether a child type of this member is an entity type. */
@@ -272,7 +272,7 @@ public final class LocalHub implements Hub {
     @Override
     public CompletableFuture<Void> drain() {
         OperatorCommandRouter.logRequest(this.hubId, "drain " + localMember().id());
-        return guard(this.run.drain(), (_) -> true, "drain()");
+        return guard(this.run.departure().drain(), (_) -> true, "drain()");
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> guard(CompletableFuture<T> result,

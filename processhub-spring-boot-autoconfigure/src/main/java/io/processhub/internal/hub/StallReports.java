@@ -1,15 +1,18 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.runtime.Cluster;
 
 /**
  * Shares blocked calls and stalled starts between members, so that any dashboard shows
@@ -22,9 +25,13 @@ final class StallReports implements Runnable {
 
     private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
 
-    private final Supplier<Message.Stalls> local;
+    private final MemberId self;
 
-    private final Consumer<Message.Stalls> broadcast;
+    private final HubCoordinator coordinator;
+
+    private final ChildThreads threads;
+
+    private final Cluster cluster;
 
     private final Map<MemberId, Report> received = new ConcurrentHashMap<>();
 
@@ -33,9 +40,11 @@ final class StallReports implements Runnable {
     private record Report(Message.Stalls stalls, long expiry) {
     }
 
-    StallReports(Supplier<Message.Stalls> local, Consumer<Message.Stalls> broadcast) {
-        this.local = local;
-        this.broadcast = broadcast;
+    StallReports(MemberId self, HubCoordinator coordinator, ChildThreads threads, Cluster cluster) {
+        this.self = self;
+        this.coordinator = coordinator;
+        this.threads = threads;
+        this.cluster = cluster;
     }
 
     void receive(Message.Stalls stalls) {
@@ -44,7 +53,7 @@ final class StallReports implements Runnable {
 
     /** Return this member's report, followed by those of the others. */
     List<Message.Stalls> all() {
-        return Stream.concat(Stream.of(this.local.get()), this.received.values().stream().map(Report::stalls)).toList();
+        return Stream.concat(Stream.of(localStalls()), this.received.values().stream().map(Report::stalls)).toList();
     }
 
     @Override
@@ -53,9 +62,23 @@ final class StallReports implements Runnable {
         this.received.values().removeIf((report) -> now - report.expiry() > 0);
         if (now - this.nextReport >= 0) {
             this.nextReport = now + INTERVAL;
-            Message.Stalls stalls = this.local.get();
+            Message.Stalls stalls = localStalls();
             if (!stalls.stalled().isEmpty() || !stalls.blocked().isEmpty()) {
-                this.broadcast.accept(stalls);
+                broadcast(stalls);
+            }
+        }
+    }
+
+    private Message.Stalls localStalls() {
+        Map<String, Long> stalled = new LinkedHashMap<>();
+        this.coordinator.stalledChildren().forEach((step, count) -> stalled.put(step.id(), count.longValue()));
+        return new Message.Stalls(this.self, stalled, this.threads.monitor().blocked((_) -> true, MAX_BLOCKED));
+    }
+
+    private void broadcast(Message.Stalls report) {
+        for (Member member : this.coordinator.members()) {
+            if (!member.id().equals(this.self)) {
+                this.cluster.send(member.node(), report);
             }
         }
     }

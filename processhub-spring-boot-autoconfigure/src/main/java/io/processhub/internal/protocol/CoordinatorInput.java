@@ -25,17 +25,13 @@ public sealed interface CoordinatorInput {
      *
      * @param self the local node
      * @param nodes all nodes including the local one, oldest first
-     * @param protocol the lowest protocol version among the nodes
      */
-    record NodesChanged(String self, List<String> nodes, int protocol) implements CoordinatorInput {
+    record NodesChanged(String self, List<String> nodes) implements CoordinatorInput {
 
         public NodesChanged {
             nodes = List.copyOf(nodes);
         }
 
-        public NodesChanged(String self, List<String> nodes) {
-            this(self, nodes, Message.PROTOCOL);
-        }
     }
 
     /**

@@ -23,8 +23,6 @@ public final class EffectiveSettings {
 
     private volatile OwnerStrategies strategies;
 
-    private volatile OwnerStrategies withRanges;
-
     /** The settings from which the current strategies were created. */
     private Map<String, String> followed;
 
@@ -41,8 +39,7 @@ public final class EffectiveSettings {
         this.own = own;
         this.followed = own.values();
         this.ownStrategies = strategies;
-        this.strategies = strategies;
-        this.withRanges = strategies.withRanges();
+        this.strategies = strategies.withRanges();
         introduce();
     }
 
@@ -52,7 +49,7 @@ public final class EffectiveSettings {
 
     /** Return the strategies that all members currently use. */
     public OwnerStrategies strategies() {
-        return (this.member.membership().protocol() >= Message.RANGE_PROTOCOL) ? this.withRanges : this.strategies;
+        return this.strategies;
     }
 
     /**
@@ -95,16 +92,7 @@ public final class EffectiveSettings {
             this.member.info(request.on() ? "Moves are paused. Running children stay on their current members."
                     : "Moves have been resumed.");
         }
-        List<String> deaf = this.member.membership()
-            .others()
-            .stream()
-            .filter((other) -> this.member.membership().profile(other.id()).pause() == null)
-            .map(Member::name)
-            .toList();
-        if (changes && request.on() && !deaf.isEmpty()) {
-            this.member.warn("Members " + deaf + " run an earlier version that cannot pause moves."
-                    + " They will continue to move their children.");
-        }
+
     }
 
     /** Follow the oldest member's settings, and log any differences between members. */
@@ -142,8 +130,7 @@ public final class EffectiveSettings {
             return;
         }
         this.followed = theirs;
-        this.strategies = theirs.equals(this.own.values()) ? this.ownStrategies : read(theirs, oldest);
-        this.withRanges = this.strategies.withRanges();
+        this.strategies = (theirs.equals(this.own.values()) ? this.ownStrategies : read(theirs, oldest)).withRanges();
     }
 
     private OwnerStrategies read(Map<String, String> theirs, Member oldest) {

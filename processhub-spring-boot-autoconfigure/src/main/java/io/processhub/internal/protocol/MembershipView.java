@@ -63,8 +63,6 @@ public final class MembershipView {
 
     private Instant lastArrival = Instant.EPOCH;
 
-    private volatile int protocol;
-
     private final Map<MemberId, MemberProfile> profiles = new HashMap<>();
 
     public MembershipView(Member self) {
@@ -74,15 +72,6 @@ public final class MembershipView {
 
     public Member self() {
         return this.self;
-    }
-
-    /**
-     * Return the protocol version that all nodes support, including nodes without a hub.
-     * Features of a later version must not be used until the last node with an earlier
-     * version has left.
-     */
-    public int protocol() {
-        return this.protocol;
     }
 
     /** Return the profile of a member, which may be this member. */
@@ -224,7 +213,7 @@ public final class MembershipView {
         SequencedSet<String> now = new LinkedHashSet<>(signal.nodes());
         boolean merged = !this.nodes.isEmpty() && !signal.self().equals(this.self.node());
         this.self = this.self.withNode(signal.self());
-        this.protocol = signal.protocol();
+
         if (!this.nodes.containsAll(now)) {
             this.lastArrival = at;
         }

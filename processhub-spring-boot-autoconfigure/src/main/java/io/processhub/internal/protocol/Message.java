@@ -26,28 +26,10 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
         Message.Watching, Message.Stalls, VotingMessage, CallMessage {
 
     /**
-     * The protocol version of this release. Increase it for any behavior or message that
-     * members must not use until all other members support it (see
-     * {@link MembershipView#protocol()}).
+     * The protocol version that this release announces, and the oldest that it works
+     * with.
      */
     int PROTOCOL = 4;
-
-    /**
-     * The first protocol version in which entities are placed and reserved in
-     * {@link EntityRanges}.
-     */
-    int RANGE_PROTOCOL = 4;
-
-    /**
-     * The first protocol version with a table of idempotency keys, messages and watches.
-     */
-    int TRANSACTION_PROTOCOL = 3;
-
-    /** The first protocol version with entities, alarms and idempotency keys. */
-    int ENTITY_PROTOCOL = 2;
-
-    /** The first protocol version in which children can be paused. */
-    int PAUSE_PROTOCOL = 2;
 
     /**
      * Introduces the sender as a member that runs the hub.

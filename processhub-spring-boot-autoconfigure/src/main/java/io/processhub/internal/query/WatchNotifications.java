@@ -62,11 +62,9 @@ public final class WatchNotifications implements Runnable {
      * Record the current nodes. While some are too old for notifications, watches rely on
      * the periodic read.
      */
-    public void nodesChanged(String local, List<String> nodes, int protocol) {
+    public void nodesChanged(String local, List<String> nodes) {
         this.self = local;
-        List<String> others = nodes.stream()
-            .filter((node) -> protocol >= Message.TRANSACTION_PROTOCOL && !node.equals(local))
-            .toList();
+        List<String> others = nodes.stream().filter((node) -> !node.equals(local)).toList();
         this.peers.keySet().retainAll(others);
         others.forEach((node) -> this.peers.computeIfAbsent(node, (_) -> new Peer(new ConcurrentHashMap<>(),
                 ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet())));

@@ -77,9 +77,8 @@ public interface Cluster {
          * Called when the set of nodes has changed.
          * @param self this node
          * @param nodes all nodes, oldest first
-         * @param protocol the lowest protocol version among the nodes
          */
-        void nodesChanged(String self, List<String> nodes, int protocol);
+        void nodesChanged(String self, List<String> nodes);
 
         /**
          * Called when map partitions start or finish migrating to nodes that have joined.

@@ -104,7 +104,7 @@ public final class StateRows {
         if (this.mixed) {
             this.compactFrom = System.nanoTime() + UPGRADE_GRACE;
         }
-        this.mixed = protocol < Message.TRANSACTION_PROTOCOL;
+        this.mixed = protocol < Message.PROTOCOL;
     }
 
     /**

@@ -1,41 +1,39 @@
 package io.processhub.internal.entity;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.CallOptions;
-import io.processhub.ChildCallException;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
-import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.State;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
-import io.processhub.internal.entity.Wallets.Money;
-import io.processhub.internal.entity.Wallets.WalletApi;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Import;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.Transactional;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 @Tag("extended")
@@ -71,31 +69,52 @@ class EntityStartupClusterTest {
     }
 
     @Test
-    void newFeaturesWaitUntilTheLastOldNodeHasLeft() {
-        ProcessHubTemplate hub = this.applications.start(Wallets.class).getBean(ProcessHubTemplate.class);
-        hub.start(ChildSpec.of("a", "account", new Wallets.Account.Args(0))).join().orThrow();
-        Money account = hub.client(Money.class, "a");
-        Money keyed = hub.client(Money.class, "a", CallOptions.idempotent("key"));
+    @ExtendWith(OutputCaptureExtension.class)
+    void unsupportedMemberIsReportedAndPreventsAStart(CapturedOutput output) {
+        this.applications.start(Wallets.class);
         Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT.withClusterName(this.applications.cluster.name())
             .withPorts(this.applications.cluster.port(), 10));
-        config.getMemberAttributeConfig().setAttribute("processhub.protocol", "1");
+        config.getMemberAttributeConfig().setAttribute("processhub.protocol", "2");
         HazelcastInstance old = HazelcastMember.start(config);
         try {
-            await().atMost(TestApplications.LONG)
-                .untilAsserted(() -> assertThatExceptionOfType(ChildCallException.class)
-                    .isThrownBy(hub.entity(WalletApi.class, "a")::balance)
-                    .withMessageContaining("every member"));
-            assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> keyed.deposit(1))
-                .withMessageContaining("every member");
-            assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> account.wakeAt(Instant.EPOCH))
-                .withMessageContaining("every member");
-            assertThat(account.deposit(1)).isOne();
+            assertThatException().isThrownBy(() -> this.applications.start(Wallets.class))
+                .withStackTraceContaining("older than snapshot c429e318");
+            await().untilAsserted(() -> assertThat(output).contains("Stop them now"));
         }
         finally {
             old.shutdown();
         }
-        await().atMost(TestApplications.LONG).ignoreExceptions().until(() -> keyed.deposit(1) == 2);
-        assertThat(hub.entity(WalletApi.class, "a").deposit(1)).isOne();
+    }
+
+    @Test
+    void transactionalRecordFailsTheStartupIfItCannotBeProxied() {
+        assertThatException().isThrownBy(() -> this.applications.start(WithTransactionalRecord.class))
+            .withStackTraceContaining("is a record or a final class");
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void transactionalStateWithoutAStoreIsReportedAndCanStillBeRead(CapturedOutput output) {
+        ProcessHubTemplate hub = this.applications
+            .start(WithTransactionalRecord.class, "spring.aop.proxy-target-class=false")
+            .getBean(ProcessHubTemplate.class);
+        assertThat(output).contains("Child type 'reader' uses @Transactional", "processhub.durability.store");
+        assertThat(hub.entity(Ticks.class, "a").getAsLong()).isEqualTo(7);
+    }
+
+    @HubProcess(value = "reader", idleTimeout = "1m")
+    record TransactionalRecord(State<Long> state) implements Ticks {
+        @Override
+        @Transactional
+        public long getAsLong() {
+            return this.state.orElse(7L);
+        }
+    }
+
+    @EnableAutoConfiguration
+    @Import({ TransactionalRecord.class, TestApplications.Database.class })
+    static class WithTransactionalRecord {
+
     }
 
     @Test

@@ -74,10 +74,10 @@ class EffectiveSettingsTest {
     }
 
     @Test
-    void pauseIsLoggedOnceAndNamesMembersThatDoNotSupportIt() {
+    void pauseIsLoggedOnce() {
         meet(B, Map.of());
         this.effectiveSettings.pauseMoves(true);
-        assertThat(logged()).hasSize(2).anySatisfy((line) -> assertThat(line).contains("earlier version", B.name()));
+        assertThat(logged()).singleElement().asString().contains("Moves are paused");
         assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true))))
             .isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();

@@ -199,18 +199,6 @@ class PauseSimulationTest {
     }
 
     @Test
-    void requestIsRejectedWhileAMemberOfAnEarlierVersionIsPresent() {
-        ScenarioCluster cluster = cluster(Seeds.one(), false, new ColdSwap());
-        ChildKey key = runOnA(cluster);
-        List<String> nodes = cluster.simulation().alive().stream().map(SimNode::address).toList();
-        cluster.c().signal(new CoordinatorInput.NodesChanged(cluster.c().address(), nodes, 1));
-
-        assertThat(setPaused(cluster, cluster.c(), key, true).errors()).singleElement()
-            .satisfies((error) -> assertThat(error.message()).contains("finish the upgrade first"));
-        assertThat(runs(cluster, key)).isTrue();
-    }
-
-    @Test
     void acknowledgedPausesAndResumesHoldDespiteOverlappingFaults() {
         assertThat(Seeds.sum(6, (seed) -> Chaos.pausing(seed, new Divergence(), seed % 2 == 1))
                 + Seeds.sum(4, (seed) -> Chaos.pausing(seed, new MajorityQuorum(1, true), seed % 2 == 1)))

@@ -2,6 +2,7 @@ package io.processhub.internal.hazelcast.delivery;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,6 +20,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster.Listener;
 import org.slf4j.Logger;
 
@@ -150,8 +152,9 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             this.lastNodes = nodes;
             this.present.accept(nodes);
             compareVersions(cluster.getMembers());
-            this.listener.nodesChanged(self, nodes,
-                    cluster.getMembers().stream().mapToInt(ClusterWatch::protocol).min().orElse(0));
+            unsupportedMembers(cluster).ifPresent((problem) -> log
+                .error("{} Stop them now: they can repeat calls, miss alarms and run paused children.", problem));
+            this.listener.nodesChanged(self, nodes);
         }
     }
 
@@ -189,10 +192,16 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         }
     }
 
-    /** Return a member's protocol version, or 0 if its release does not announce one. */
-    private static int protocol(Member member) {
-        String number = member.getAttribute(HazelcastCluster.PROTOCOL);
-        return (number != null && number.matches("[0-9]{1,9}")) ? Integer.parseInt(number) : 0;
+    /** Describe the members that announce an older protocol version, if there are any. */
+    static Optional<String> unsupportedMembers(Cluster cluster) {
+        List<Member> old = cluster.getMembers()
+            .stream()
+            .filter((member) -> member.getAttribute(HazelcastCluster.PROTOCOL) instanceof String number
+                    && number.matches("[0-9]{1,9}") && Integer.parseInt(number) < Message.PROTOCOL)
+            .toList();
+        return old.isEmpty() ? Optional.empty() : Optional.of("The members "
+                + old.stream().map(Member::getAddress).toList()
+                + " run a version of ProcessHub that is older than snapshot c429e318, and cannot share a cluster with this version.");
     }
 
     private static String id(Member member) {

@@ -22,6 +22,7 @@ import io.processhub.internal.hazelcast.bridge.Receipts;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -88,6 +89,10 @@ public final class HazelcastCluster implements Cluster {
      */
     @Override
     public void open(Listener listener) {
+        ClusterWatch.unsupportedMembers(this.hazelcast.getCluster()).ifPresent((problem) -> {
+            throw new HubStartException(problem,
+                    "Upgrade all members to snapshot c429e318 first, or stop them all before you start this version.");
+        });
         if (this.hazelcast.getUserContext().putIfAbsent(Delivery.address(this.hubId), listener) != null) {
             throw new IllegalStateException("hub-id: '" + this.hubId + "' is in use on Hazelcast instance '"
                     + this.hazelcast.getName() + "'. Give each hub its own ID.");

@@ -13,8 +13,7 @@
  * {@link TypeNumbers}, and new enum constants go last. A member ignores a message that it
  * does not know, but rejects a command or registry record that it cannot read.</li>
  * <li>Therefore, send new types and constants, and record fields that must not be lost,
- * only when all members support them. {@code MembershipView.protocol()} indicates
- * that.</li>
+ * only when all members support them. Each announces its {@code Message.PROTOCOL}.</li>
  * <li>Never remove, renumber or retype anything. The tests contain the bytes of each
  * released version, and every later build must read them. {@code GoldenBytesTest} adds
  * samples for a new field; commit them with the field.</li>

@@ -24,6 +24,7 @@ import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.runtime.HubStartException;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.RecordingClusterListener;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +39,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 @Tag("extended")
@@ -74,20 +76,16 @@ class HazelcastClusterTest {
     }
 
     @Test
-    void protocolIsLowestVersionInCluster() {
-        RecordingClusterListener listener = open(this.members.get(0), "hub");
-        assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
+    void onlyAMemberWithAnOlderProtocolPreventsOpening() {
         this.protocol = Message.PROTOCOL + 1;
         this.members.start();
-        await().until(() -> listener.nodes().size() == 3);
-        assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
+        open(this.members.get(0), "hub");
         this.protocol = Message.PROTOCOL - 1;
         HazelcastInstance earlier = this.members.start();
-        await().until(() -> listener.nodes().size() == 4);
-        assertThat(listener.protocol).isEqualTo(Message.PROTOCOL - 1);
-        earlier.getLifecycleService().terminate();
-        await().until(() -> listener.nodes().size() == 3);
-        assertThat(listener.protocol).isEqualTo(Message.PROTOCOL);
+        assertThatThrownBy(() -> open(this.members.get(0), "second")).isInstanceOf(HubStartException.class);
+        earlier.shutdown();
+        await().until(() -> this.members.get(0).getCluster().getMembers().size() == 3);
+        assertThat(open(this.members.get(0), "second").nodes()).hasSize(3);
     }
 
     @Test

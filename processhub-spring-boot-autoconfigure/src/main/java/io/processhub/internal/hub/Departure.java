@@ -1,0 +1,131 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.event.HubListener;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.ArbiterRecord;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.runtime.Arbiter;
+import org.slf4j.Logger;
+
+/**
+ * Takes this member out of a hub in order: it rejects requests, drains the children, and
+ * gives up its vote.
+ */
+final class Departure {
+
+    private static final Logger log = EscapingLogger.of(Departure.class);
+
+    /** How long shutdown waits for the arbiter to record this member's departure. */
+    private static final Duration ARBITER_TIMEOUT = Duration.ofSeconds(2);
+
+    private final String hubId;
+
+    private final HubRun run;
+
+    private final Drain drain;
+
+    private final Arbiter arbiter;
+
+    private final HubListener listener;
+
+    /**
+     * Whether the handover of the children has begun. Guarded by the lock of
+     * {@link HubLifecycle}.
+     */
+    private boolean handedOver;
+
+    Departure(String hubId, HubRun run, Drain drain, Arbiter arbiter, HubListener listener) {
+        this.hubId = hubId;
+        this.run = run;
+        this.drain = drain;
+        this.arbiter = arbiter;
+        this.listener = listener;
+    }
+
+    /**
+     * Hand the children to other members, but stay in the hub until it stops, so that the
+     * application can still start, stop, update and call them.
+     */
+    void handOver(Duration timeout) throws InterruptedException {
+        if (!this.drain.done().isDone()) {
+            this.run.gate().forward();
+        }
+        drainOnce(timeout);
+    }
+
+    void drainOnce(Duration timeout) throws InterruptedException {
+        if (!this.handedOver) {
+            this.handedOver = true;
+            leave("a stop was requested");
+            this.drain.await(timeout);
+        }
+    }
+
+    /**
+     * Hand over the children, unless a drain is already in progress.
+     * @return a future that completes when the drain is complete
+     */
+    CompletableFuture<Void> drain() {
+        if (this.run.gate().isOpen()) {
+            leave("a drain was requested");
+        }
+        return this.drain.done();
+    }
+
+    void drained() {
+        if (!this.run.gate().isForwarding()) {
+            // Fail the pending requests, because the coordinator no longer processes
+            // them.
+            this.run.requests().failAll(this.run.gate().closed());
+        }
+        if (this.run.gate().endedBecause().isEmpty()) {
+            this.drain.report();
+        }
+        this.drain.drained();
+    }
+
+    private void leave(String reason) {
+        this.run.gate().close();
+        this.run.keepCordon();
+        this.drain.begin();
+        this.listener.accept(new ProcessHubEvent.HubStopping(reason));
+        this.run.post(new CoordinatorInput.Drain(this.run.gate().isForwarding()));
+    }
+
+    /**
+     * Remove this member from the arbiter database's list of members, so that its
+     * replacement does not have to wait for it to time out.
+     */
+    void releaseArbiter() throws InterruptedException {
+        long deadline = System.nanoTime() + ARBITER_TIMEOUT.toNanos();
+        Effect.CallArbiter request = this.run.threads().alive().isEmpty() ? this.run.coordinator().finalRequest(null)
+                : null;
+        try {
+            while (request != null) {
+                ArbiterRecord response = this.arbiter.ask(request)
+                    .toCompletableFuture()
+                    .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                // An unchanged record means that the database ignores writes.
+                request = (response != null && response.number() != request.number())
+                        ? this.run.coordinator().finalRequest(response) : null;
+            }
+        }
+        catch (ExecutionException | TimeoutException ex) {
+            log.info(
+                    "Hub {}: The arbiter database did not confirm this member's departure, so new members may wait"
+                            + " for processhub.partition-tolerance.database.outage: {}",
+                    this.hubId, FailureText.withRoot(ex));
+        }
+        this.arbiter.release();
+    }
+
+}
