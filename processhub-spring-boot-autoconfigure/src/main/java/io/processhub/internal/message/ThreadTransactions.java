@@ -37,6 +37,8 @@ public final class ThreadTransactions implements BeanPostProcessor, TransactionE
         if (bean instanceof ConfigurableTransactionManager manager && bean instanceof PlatformTransactionManager
                 && !(bean instanceof JtaTransactionManager)) {
             List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            // Spring Boot has already added this bean to the managers that it configures.
+            listeners.removeIf(ThreadTransactions.class::isInstance);
             listeners.addFirst(this);
             manager.setTransactionExecutionListeners(listeners);
         }

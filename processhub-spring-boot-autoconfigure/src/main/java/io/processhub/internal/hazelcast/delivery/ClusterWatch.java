@@ -22,6 +22,7 @@ import com.hazelcast.core.LifecycleListener;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster.Listener;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -196,12 +197,15 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     static Optional<String> unsupportedMembers(Cluster cluster) {
         List<Member> old = cluster.getMembers()
             .stream()
-            .filter((member) -> member.getAttribute(HazelcastCluster.PROTOCOL) instanceof String number
-                    && number.matches("[0-9]{1,9}") && Integer.parseInt(number) < Message.PROTOCOL)
+            .filter((member) -> isOlder(member.getAttribute(HazelcastCluster.PROTOCOL)))
             .toList();
         return old.isEmpty() ? Optional.empty() : Optional.of("The members "
                 + old.stream().map(Member::getAddress).toList()
                 + " run a version of ProcessHub that is older than snapshot c429e318, and cannot share a cluster with this version.");
+    }
+
+    private static boolean isOlder(@Nullable String protocol) {
+        return protocol != null && protocol.matches("[0-9]{1,9}") && Integer.parseInt(protocol) < Message.PROTOCOL;
     }
 
     private static String id(Member member) {
