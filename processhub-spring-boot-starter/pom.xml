@@ -146,6 +146,7 @@
                 <include>io/processhub/support/CommandServer.java</include>
                 <include>io/processhub/support/DatabaseProcess.java</include>
                 <include>io/processhub/support/JvmCluster.java</include>
+                <include>io/processhub/support/MariaDbServer.java</include>
                 <include>io/processhub/support/MySqlServer.java</include>
                 <include>io/processhub/support/PostgresServer.java</include>
                 <include>io/processhub/support/Prerequisites.java</include>

@@ -53,8 +53,8 @@ public final class MariaDbServer implements AutoCloseable {
         }
         await().atMost(TestApplications.LONG)
             .ignoreExceptions()
-            .until(() -> new JdbcTemplate(database("mariadb", "")).queryForList("select 1").size() == 1);
-        new JdbcTemplate(database("mariadb", "")).execute("create database hub");
+            .until(() -> new JdbcTemplate(database("mysql", "")).queryForList("select 1").size() == 1);
+        new JdbcTemplate(database("mysql", "")).execute("create database hub");
     }
 
     /**

@@ -14,9 +14,9 @@ import org.springframework.util.ClassUtils;
 
 /**
  * The properties that decide which beans the auto-configurations define. Ahead-of-time
- * processing fixes these decisions at build time. The hub names, the primary hub and the
- * durability store are not listed, because {@link HubRegistrar} reads them again at each
- * startup.
+ * processing fixes these decisions at build time. The hub names, the primary hub, the
+ * durability store and the problem details are not listed, because {@link HubRegistrar}
+ * reads them again at each startup.
  */
 enum BeanSwitch {
 

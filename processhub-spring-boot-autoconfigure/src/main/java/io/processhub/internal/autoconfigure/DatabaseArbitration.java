@@ -22,7 +22,6 @@ import org.slf4j.Logger;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessException;
-import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.util.ClassUtils;
 
 /** Creates the arbiter that stores the voter set in the application's database. */
@@ -74,10 +73,7 @@ public final class DatabaseArbitration {
                                 "there are several DataSources and none is @Primary: " + String.join(", ", names),
                                 "Mark one of them with @Primary or @ProcessHubDataSource", null);
             }
-            // Create the JdbcOperations beans now. Spring Boot runs the schema
-            // initializers first, and they may create the table.
-            beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
-            });
+            HubDataSources.runInitializers(beans);
             DurableTables tables = PropertyValidation.under(DurableDatabase.PREFIX, properties::toTables);
             boolean answers = prepare(properties, tables, database);
             return new JdbcArbiter(HubDataSources.forArbiter(database, tables, answers), tables,

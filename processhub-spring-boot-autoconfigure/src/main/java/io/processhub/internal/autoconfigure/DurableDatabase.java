@@ -10,6 +10,7 @@ import io.processhub.durability.DurableTables;
 import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
+import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.HubStartException;
@@ -30,7 +31,6 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.PermissionDeniedDataAccessException;
-import org.springframework.jdbc.core.JdbcOperations;
 
 /**
  * The application's database and the tables that store durable children.
@@ -57,21 +57,18 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
         if (database == null) {
             throw noneOf(List.of(beans.getBeanNamesForType(DataSource.class)));
         }
-        // Create the JdbcOperations beans now. Spring Boot first runs Flyway, Liquibase
-        // and spring.sql.init, which may create the tables.
-        beans.getBeanProvider(JdbcOperations.class).forEach((any) -> {
-        });
+        HubDataSources.runInitializers(beans);
         DurableTables tables = PropertyValidation.under(PREFIX, properties::toTables);
         Duration limit = PropertyValidation.under(PREFIX, properties::checkedTimeLimit);
         int size = PropertyValidation.under(PREFIX, properties::checkedConnections);
         DataSource connections;
         try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
             if (shouldCreateSchema(properties, database)) {
-                tables.create(database);
+                createTables(tables, database);
             }
             boolean reachable = requireTables(tables, database);
-            connections = HubDataSources.forStores(database, size, database != databases.getIfUnique(), tables,
-                    reachable);
+            connections = HubDataSources.forStores(database, size, HubDataSources.isDedicated(database, databases),
+                    tables, reachable);
         }
         catch (UnsupportedDatabaseException ex) {
             throw new HubStartException(PREFIX + ".store is jdbc, but " + ex.getMessage() + ".",
@@ -153,6 +150,18 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             case ALWAYS -> true;
             case NEVER -> false;
         };
+    }
+
+    private static void createTables(DurableTables tables, DataSource database) {
+        try {
+            tables.create(database);
+        }
+        catch (DataAccessResourceFailureException | IllegalStateException ex) {
+            // A training run usually has no database, and never starts the hub.
+            if (!TrainingRun.isActive()) {
+                throw ex;
+            }
+        }
     }
 
     /** Verify the tables, and return whether the database is reachable. */

@@ -42,6 +42,8 @@ import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.message.ReactiveTransactions;
+import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.StateSettings;
@@ -363,7 +365,17 @@ public final class HubBeans {
                 node.cluster(), new HazelcastRegistryMap(node.hazelcast(), settings.hubId()), get(StateSettings.class),
                 types, get(MapQuorum.class), DatabaseArbitration.of(this.properties, settings, this.factory),
                 get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class)),
-                this.application.observer().getIfAvailable(() -> ChildObserver.NONE), this.properties.toExecution());
+                this.application.observer().getIfAvailable(() -> ChildObserver.NONE),
+                this.properties.toExecution(threadInitializer()));
+    }
+
+    private Runnable threadInitializer() {
+        ConnectionReserve reserve = this.factory.getBeanProvider(ConnectionReserve.class).getIfUnique();
+        if (reserve == null || !SpringChildTypes.usesState(this.factory)) {
+            return ExecutionSettings.DEFAULT.threadInitializer();
+        }
+        reserve.enable(shared(ProcessHubProperties.class).durability().connections());
+        return () -> reserve.attach(null);
     }
 
     ProcessHubTemplate template() {

@@ -4,14 +4,16 @@ import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.autoconfigure.properties.StrictValueBindHandler;
 import io.processhub.internal.hub.ChildrenLifecycle;
 import io.processhub.internal.message.ThreadTransactions;
+import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleChild;
+import io.processhub.internal.store.jdbc.HikariReserves;
 import io.processhub.internal.transaction.TransactionManagerObserver;
 import io.processhub.internal.type.ChildEventListeners;
 import io.processhub.internal.type.ChildScheduling;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -24,8 +26,8 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(ProcessHubProperties.class)
 @Import({ HazelcastConfiguration.Completion.class, HazelcastConfiguration.class, HubRegistrar.class,
-        HubBeans.Application.class, ChildrenLifecycle.class, ShutdownOrder.class, ChildEventListeners.class,
-        ChildScheduling.class, HubSchedules.class, ScheduleChild.class })
+        HubBeans.Application.class, ChildrenLifecycle.class, ShutdownOrder.class, HubReadiness.class,
+        ChildEventListeners.class, ChildScheduling.class, HubSchedules.class, ScheduleChild.class })
 public class HubConfiguration {
 
     @Bean
@@ -39,24 +41,14 @@ public class HubConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(name = "org.springframework.http.ProblemDetail")
-    @ConditionalOnBooleanProperty("processhub.calls.problem-details")
-    static class ProblemDetails {
-
-        @Bean
-        CallProblemDetails processHubProblemDetails() {
-            return new CallProblemDetails();
-        }
-
-    }
-
-    @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.transaction.ConfigurableTransactionManager")
     static class Transactions {
 
         @Bean
-        static TransactionManagerObserver processHubTransactionObserver() {
-            return new TransactionManagerObserver();
+        static TransactionManagerObserver processHubTransactionObserver(ObjectProvider<ConnectionReserve> reserve,
+                ObjectProvider<ProcessHubProperties> properties) {
+            return new TransactionManagerObserver(reserve::getIfUnique,
+                    () -> properties.getObject().durability().timeLimit());
         }
 
         @Bean
@@ -71,8 +63,8 @@ public class HubConfiguration {
     static class Pools {
 
         @Bean
-        static ReserveConnections processHubReserveConnections() {
-            return new ReserveConnections();
+        static HikariReserves processHubReserveConnections() {
+            return new HikariReserves();
         }
 
     }

@@ -18,8 +18,11 @@ import io.processhub.internal.store.jdbc.SharedPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.jdbc.core.JdbcOperations;
 import org.springframework.jdbc.datasource.embedded.EmbeddedDatabase;
 import org.springframework.util.ClassUtils;
 
@@ -58,6 +61,38 @@ final class HubDataSources {
                     "Remove the annotation from all but one of them.");
         }
         return qualified.isEmpty() ? application.getIfUnique() : beans.getBean(qualified.getFirst(), DataSource.class);
+    }
+
+    /**
+     * Return whether the hub's data source differs from the one that the application
+     * normally uses.
+     */
+    static boolean isDedicated(DataSource selected, ObjectProvider<DataSource> application) {
+        try {
+            return selected != application.getIfUnique();
+        }
+        catch (BeansException ex) {
+            return true;
+        }
+    }
+
+    /**
+     * Run Flyway, Liquibase and {@code spring.sql.init}, which may create the tables.
+     * Spring Boot makes each {@code JdbcOperations} bean depend on them. A lazy one is
+     * not created, because its database may be unavailable.
+     */
+    static void runInitializers(ListableBeanFactory beans) {
+        for (String name : beans.getBeanNamesForType(JdbcOperations.class)) {
+            if (beans instanceof ConfigurableListableBeanFactory factory && factory.containsBeanDefinition(name)
+                    && factory.getBeanDefinition(name).isLazyInit()) {
+                Stream.ofNullable(factory.getBeanDefinition(name).getDependsOn())
+                    .flatMap(Stream::of)
+                    .forEach(beans::getBean);
+            }
+            else {
+                beans.getBean(name);
+            }
+        }
     }
 
     /**

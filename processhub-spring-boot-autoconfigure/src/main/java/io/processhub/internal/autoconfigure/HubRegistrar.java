@@ -56,6 +56,11 @@ public final class HubRegistrar implements BeanRegistrar {
 
     @Override
     public void register(BeanRegistry registry, Environment environment) {
+        if (environment.getProperty("processhub.calls.problem-details", "").equalsIgnoreCase("true")
+                && ClassUtils.isPresent("org.springframework.http.ProblemDetail", null)) {
+            registry.registerBean("processHubProblemDetails", CallProblemDetails.class,
+                    (spec) -> spec.supplier((_) -> new CallProblemDetails()));
+        }
         List<String> names = HubNames.of(environment);
         if (names.isEmpty()) {
             String store = environment.getProperty("processhub.durability.store", "").strip();

@@ -17,8 +17,10 @@ import io.processhub.runtime.RegistryStore;
 
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
 
 /**
  * Finishes the background work of the hubs while the application's beans are still
@@ -26,7 +28,7 @@ import org.springframework.context.SmartLifecycle;
  * writes the last checkpoints when its member shuts down. Spring cannot derive an order
  * for either, because the beans involved are looked up rather than injected.
  */
-public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
+public final class ShutdownOrder implements SmartLifecycle, BeanNameAware, ApplicationListener<ContextClosedEvent> {
 
     /**
      * The lifecycle phase. This bean stops after the hubs and the web server, but before
@@ -60,6 +62,24 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware {
     @Override
     public void start() {
         this.started = true;
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    /**
+     * Register the dependencies only when the context closes. Spring also destroys the
+     * dependents of a bean that fails to be created or is removed at run time, so an
+     * unrelated data source would otherwise end the hub.
+     */
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (event.getApplicationContext() != this.context) {
+            return;
+        }
+        dependOn(namesOf(DataSource.class), namesOf(TestRows.class));
         if (!isDurable()) {
             return;
         }

@@ -67,9 +67,7 @@ public final class TestRows implements DisposableBean {
         if (beans instanceof DefaultSingletonBeanRegistry singletons) {
             singletons.registerDisposableBean(BEAN_NAME, this);
         }
-        for (String dataSource : beans.getBeanNamesForType(DataSource.class, true, false)) {
-            beans.registerDependentBean(dataSource, BEAN_NAME);
-        }
+
     }
 
     /** Return the {@code hub_id} of the arbiter's row. */

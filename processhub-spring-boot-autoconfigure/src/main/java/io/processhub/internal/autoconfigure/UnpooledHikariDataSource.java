@@ -55,7 +55,7 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
     static @Nullable UnpooledHikariDataSource ifEquivalent(DataSource application, boolean reachable,
             Predicate<DataSource> hasTables) {
         UnpooledHikariDataSource unpooled = new UnpooledHikariDataSource(application);
-        if (application instanceof ReserveConnections.Proxied || application.getClass() == HikariDataSource.class) {
+        if (application.getClass() == HikariDataSource.class) {
             return unpooled;
         }
         // A wrapper or a subclass may change the connections that it returns, so compare

@@ -18,10 +18,13 @@ public final class TrainingRun {
     private TrainingRun() {
     }
 
+    public static boolean isActive() {
+        return "onRefresh".equalsIgnoreCase(System.getProperty(EXIT));
+    }
+
     /** In a training run, keep the member from joining others or taking their ports. */
     public static void isolate(Config config) {
-        if (!"onRefresh".equalsIgnoreCase(System.getProperty(EXIT))
-                || config.getUserContext().put(EXIT, true) != null) {
+        if (!isActive() || config.getUserContext().put(EXIT, true) != null) {
             return;
         }
         EscapingLogger.of(TrainingRun.class).info("Training run ({}=onRefresh): this member joins no cluster.", EXIT);

@@ -95,6 +95,7 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
      */
     public void enter() {
         CURRENT.set(this);
+        this.monitor.settings().threadInitializer().run();
     }
 
     /**

@@ -10,9 +10,11 @@ import java.util.function.BiFunction;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
+import io.processhub.ProcessHubOperations;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.runtime.EventLoops;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
@@ -66,6 +68,7 @@ public final class MessageSender {
 
     /** Send a message, and return its ID. */
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {
+        EventLoops.warnIfBlocked(ProcessHubOperations.class, "send");
         MessageStore store = this.delivery.requireDatabase().messages();
         ChildState child = UnitOfWork.currentChild();
         // A row distinguishes the starts of a child, so that a stop deletes only the
@@ -82,6 +85,7 @@ public final class MessageSender {
     }
 
     public void cancel(ChildKey receiver, String name) {
+        EventLoops.warnIfBlocked(ProcessHubOperations.class, "cancelMessage");
         add(new MessageChange.Cancel(this.delivery.requireDatabase().messages().slotOf(receiver, name)));
     }
 

@@ -11,15 +11,17 @@ import java.time.Duration;
  * @param onBlocked the action to take when a call is reported
  * @param propagateAuthentication whether calls carry the caller's name and authorities
  * @param addCarriers whether carriers may be added to the JVM's virtual thread scheduler
+ * @param threadInitializer runs on each thread before it executes a child's code
  */
 public record ExecutionSettings(long maxQueuedBytes, long maxQueuedBytesPerChild, Duration blockedAfter,
-        OnBlocked onBlocked, boolean propagateAuthentication, boolean addCarriers) {
+        OnBlocked onBlocked, boolean propagateAuthentication, boolean addCarriers, Runnable threadInitializer) {
 
     /** The default for {@link #maxQueuedBytes}: an eighth of the maximum heap. */
     public static final long HEAP_SHARE = Runtime.getRuntime().maxMemory() / 8;
 
     public static final ExecutionSettings DEFAULT = new ExecutionSettings(HEAP_SHARE, HEAP_SHARE / 4,
-            Duration.ofSeconds(10), OnBlocked.REPORT, false, true);
+            Duration.ofSeconds(10), OnBlocked.REPORT, false, true, () -> {
+            });
 
     /** What happens to a call that runs for too long. */
     public enum OnBlocked {

@@ -6,6 +6,7 @@ import io.processhub.ChildStateException;
 import io.processhub.StateWatch;
 import io.processhub.StoredEntities;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.EventLoops;
 import io.processhub.internal.store.EntityCatalog;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ public record TypedEntities<S>(StateReader reader, Watches watches, String type,
 
     @Override
     public Optional<S> find(String id) {
+        EventLoops.warnIfBlocked(StoredEntities.class, "find");
         return Optional.ofNullable(this.reader.find(EntityKeys.of(this.type, id))).flatMap(this::decode);
     }
 
@@ -25,6 +27,7 @@ public record TypedEntities<S>(StateReader reader, Watches watches, String type,
 
     @Override
     public Page<S> list(String prefix, @Nullable String after, int limit) {
+        EventLoops.warnIfBlocked(StoredEntities.class, "list");
         StateReader.Page page = this.reader.list(this.type, prefix, after, limit);
         return new Page<>(page.entities().stream().map(this::item).toList(), page.next());
     }

@@ -106,8 +106,7 @@ public final class HubSchedules implements SmartInitializingSingleton, Scheduled
         Map<Class<?>, Map<Method, Set<HubScheduled>>> byClass = new HashMap<>();
         for (String beanName : this.beans.getBeanNamesForType(Object.class, true, false)) {
             Class<?> type = classOf(beanName);
-            if (type == null || type.getName().startsWith("org.springframework.")
-                    || !AnnotationUtils.isCandidateClass(type, HubScheduled.class)) {
+            if (type == null || !AnnotationUtils.isCandidateClass(type, HubScheduled.class)) {
                 continue;
             }
             byClass.computeIfAbsent(type, HubSchedules::annotatedMethods).forEach((method, annotations) -> {

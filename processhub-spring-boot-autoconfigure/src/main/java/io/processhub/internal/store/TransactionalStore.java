@@ -106,8 +106,12 @@ public interface TransactionalStore {
         /** Commit what was added after the application had already committed. */
         void commitLateChanges();
 
-        /** Restore the connection's settings after the transaction has ended. */
-        void release();
+        /**
+         * Restore the connection's settings after the transaction has ended.
+         * @return an explanation if the connection is broken and an idle timeout has
+         * elapsed, otherwise {@code null}
+         */
+        @Nullable String release();
 
     }
 

@@ -1,17 +1,24 @@
 package io.processhub.internal.transaction;
 
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
+import javax.sql.DataSource;
+
+import io.processhub.internal.runtime.ConnectionReserve;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -21,6 +28,9 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Listens to the application's transaction managers, so that a child's transactions
@@ -30,9 +40,22 @@ import org.springframework.transaction.TransactionExecutionListener;
  */
 public final class TransactionManagerObserver implements BeanPostProcessor, PriorityOrdered {
 
-    private static final Duration MAX_STALL = Duration.ofSeconds(3);
+    private static final Duration MIN_STALL = Duration.ofSeconds(3);
 
     private static final Executor TIMER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final Supplier<Optional<ConnectionReserve>> reserve;
+
+    private final Supplier<Duration> maxStall;
+
+    /**
+     * Create an observer. The suppliers are first called when a child begins a
+     * transaction.
+     */
+    public TransactionManagerObserver(Supplier<@Nullable ConnectionReserve> reserve, Supplier<Duration> timeLimit) {
+        this.reserve = SingletonSupplier.of(() -> Optional.ofNullable(reserve.get()))::obtain;
+        this.maxStall = SingletonSupplier.of(() -> Collections.max(List.of(MIN_STALL, timeLimit.get())))::obtain;
+    }
 
     @Override
     public int getOrder() {
@@ -44,13 +67,13 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
         if (bean instanceof ConfigurableTransactionManager manager && bean instanceof PlatformTransactionManager) {
             // The application may have set an immutable collection.
             List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            listeners.add(new Listener());
+            listeners.add(new Listener(manager));
             manager.setTransactionExecutionListeners(listeners);
         }
         return bean;
     }
 
-    private static final class Listener implements TransactionExecutionListener {
+    private final class Listener implements TransactionExecutionListener {
 
         /** When each thread began to wait for a connection. */
         private final Map<Thread, Long> waiting = new HashMap<>();
@@ -61,8 +84,26 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
 
         private boolean checking;
 
+        private final Object manager;
+
+        /** The JDBC and JPA managers have this method, but no common type declares it. */
+        private final @Nullable Method dataSource;
+
+        Listener(Object manager) {
+            this.manager = manager;
+            this.dataSource = ClassUtils.getMethodIfAvailable(manager.getClass(), "getDataSource");
+            if (this.dataSource != null) {
+                ReflectionUtils.makeAccessible(this.dataSource);
+            }
+        }
+
         @Override
         public void beforeBegin(TransactionExecution transaction) {
+            if (UnitOfWork.currentChild() != null && this.dataSource != null
+                    && ReflectionUtils.invokeMethod(this.dataSource, this.manager) instanceof DataSource used) {
+                // The pool may be newer than this thread.
+                TransactionManagerObserver.this.reserve.get().ifPresent((pools) -> pools.attach(used));
+            }
             UnitOfWork unit = UnitOfWork.current();
             if (unit != null && unit.isCall() && unit.isFenced()) {
                 beginWait();
@@ -79,8 +120,8 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
         private synchronized void check() {
             long now = System.nanoTime();
             this.waiting.forEach((thread, since) -> {
-                if (Math.min(now - since, now - this.lastBegin) > MAX_STALL.toNanos()
-                        && thread.getState() != Thread.State.RUNNABLE && this.interrupted.add(thread)) {
+                if (Math.min(now - since, now - this.lastBegin) > TransactionManagerObserver.this.maxStall.get()
+                    .toNanos() && thread.getState() != Thread.State.RUNNABLE && this.interrupted.add(thread)) {
                     thread.interrupt();
                 }
             });
@@ -107,9 +148,10 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
                 Thread.interrupted();
                 if (failure != null) {
                     throw new CannotCreateTransactionException("No child has obtained a database connection for "
-                            + MAX_STALL.toSeconds()
-                            + " s. The database is down, or callers hold all pooled connections while they wait."
-                            + " Call children outside transactions, or use hub.send.", failure);
+                            + TransactionManagerObserver.this.maxStall.get().toSeconds()
+                            + " s (processhub.durability.time-limit). The database is down, or callers hold all pooled connections while they wait."
+                            + " Call children outside transactions, use hub.send, or raise processhub.durability.connections.",
+                            failure);
                 }
             }
             if (failure == null && !child.isPersisted() && TransactionParticipant.isTransactionActive()) {
@@ -122,6 +164,18 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
         @Override
         public void beforeCommit(TransactionExecution transaction) {
             TransactionParticipant.committing(transaction);
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (failure != null) {
+                TransactionConnection.reportTimeout(transaction, failure);
+            }
+        }
+
+        @Override
+        public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+            TransactionConnection.reportTimeout(transaction, failure);
         }
 
     }

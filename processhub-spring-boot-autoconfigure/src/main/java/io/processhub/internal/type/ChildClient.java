@@ -31,6 +31,7 @@ import io.processhub.HubNotRunningException;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.runtime.EventLoops;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.convert.DurationStyle;
@@ -195,6 +196,7 @@ public final class ChildClient implements InvocationHandler {
             return runDefaultLocally(proxy, method, args);
         }
         if (!target.async()) {
+            EventLoops.warnIfBlocked(this.api, method.getName());
             return method.isDefault() ? callOrRunDefault(proxy, method, args, target)
                     : await(call(target, args), target);
         }

@@ -71,7 +71,7 @@ public final class ChildMethods {
             if (api == MessageReceiver.class) {
                 Arrays.stream(api.getMethods()).forEach((method) -> this.targets.put(RECEIVE, target(method)));
             }
-            else if (isCallable(api)) {
+            else if (isCallable(api, type.toClass())) {
                 Arrays.stream(api.getMethods())
                     .filter(this::isImplementedByChild)
                     .forEach((method) -> add(api, method));
@@ -85,10 +85,21 @@ public final class ChildMethods {
     }
 
     /** Return whether the methods of an interface can be called through the hub. */
-    static boolean isCallable(Class<?> api) {
+    static boolean isCallable(Class<?> api, Class<?> child) {
         String name = api.getPackageName();
-        return !name.startsWith("java.") && !name.startsWith("javax.") && !name.startsWith("org.springframework.")
+        return !name.startsWith("java.") && !name.startsWith("javax.") && !isFramework(name, child)
                 && !name.equals(ChildProcess.class.getPackageName());
+    }
+
+    /**
+     * An application can itself be a Spring project, such as
+     * {@code org.springframework.samples}.
+     */
+    private static boolean isFramework(String packageName, Class<?> child) {
+        String root = "org.springframework.";
+        String name = packageName + ".";
+        return name.startsWith(root)
+                && !child.getName().startsWith(name.substring(0, name.indexOf('.', root.length()) + 1));
     }
 
     /**

@@ -112,7 +112,7 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
 
     private static boolean isCallable(Class<?> type) {
         return MessageReceiver.class.isAssignableFrom(type) || AlarmListener.class.isAssignableFrom(type)
-                || DeclaredTypes.interfaces(type).stream().anyMatch(ChildMethods::isCallable);
+                || DeclaredTypes.interfaces(type).stream().anyMatch((api) -> ChildMethods.isCallable(api, type));
     }
 
     private static @Nullable Duration idleTimeout(HubProcess annotation, Class<?> type,

@@ -43,7 +43,7 @@ final class ChildTypeHints implements BeanRegistrationAotProcessor {
             .forEach((contract) -> addJson(hints, DeclaredTypes.of(type.as(contract).getGeneric(0))));
         DeclaredTypes.interfaces(type.toClass())
             .stream()
-            .filter(ChildMethods::isCallable)
+            .filter((api) -> ChildMethods.isCallable(api, type.toClass()))
             .forEach((api) -> addApi(hints, api, type));
     }
 

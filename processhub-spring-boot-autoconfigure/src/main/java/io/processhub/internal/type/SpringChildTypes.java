@@ -128,7 +128,8 @@ public final class SpringChildTypes
             HubProcess annotation = beans.findAnnotationOnBean(beanName, HubProcess.class, false);
             Class<?> type = beans.getType(beanName, false);
             if (annotation != null && type != null && !beans.getBeanDefinition(beanName).isAbstract()) {
-                found.accept(beanName, annotation, type);
+                // Once a child has been created, Spring reports the class of its proxy.
+                found.accept(beanName, annotation, ClassUtils.getUserClass(type));
             }
         }
     }

@@ -37,6 +37,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.context.aot.ApplicationContextAotGenerator;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.javapoet.ClassName;
+import org.springframework.web.bind.annotation.ControllerAdvice;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -82,6 +83,13 @@ class AotSwitchesClusterTest {
                 "processhub.durability.store=none", "processhub.hub-id=other",
                 "management.endpoints.web.exposure.include=info")) {
             assertThat(context.getBean(HubSettings.class).hubId()).isEqualTo("other");
+        }
+    }
+
+    @Test
+    void problemDetailsAreEnabledAtRunTime() {
+        try (GenericApplicationContext context = run(withDefaults, "processhub.calls.problem-details=true")) {
+            assertThat(context.getBeanNamesForAnnotation(ControllerAdvice.class)).contains("processHubProblemDetails");
         }
     }
 

@@ -12,6 +12,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.support.DeployedApplication;
 import io.processhub.support.MemberJvms;
 import io.processhub.support.TestApplications;
+import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,19 @@ class TrainingRunJvmTest {
             assertThat(joined).isEmpty();
             assertThat(members.log("default")).contains("Training run");
             assertThat(members.log("checkpoint")).contains("APPLICATION FAILED TO START", "spring.context.checkpoint");
+        }
+    }
+
+    @Test
+    void trainingRunNeedsNoDatabase(@TempDir Path directory) throws Exception {
+        try (MemberJvms members = new MemberJvms(directory)) {
+            Process training = members.start("training", TRAINING, Map.of(),
+                    "spring.main.sources=" + TestApplications.Database.class.getName() + ","
+                            + ApplicationFaultsClusterTest.Counter.class.getName(),
+                    "test.database=jdbc:postgresql://127.0.0.1:" + FreePorts.first(1) + "/absent",
+                    "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
+                    "processhub.partition-tolerance.strategy=database");
+            assertThat(exitCode(training)).as(members.log("training")).isZero();
         }
     }
 

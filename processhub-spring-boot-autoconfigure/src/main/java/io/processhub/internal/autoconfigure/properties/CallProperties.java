@@ -30,7 +30,7 @@ public record CallProperties(@Nullable DataSize maxQueuedSize, @Nullable DataSiz
 
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
 
-    ExecutionSettings toSettings(boolean addCarriers) {
+    ExecutionSettings toSettings(boolean addCarriers, Runnable threadInitializer) {
         if (this.propagateAuthentication && !ClassUtils.isPresent(SECURITY, getClass().getClassLoader())) {
             throw new IllegalArgumentException(
                     "propagate-authentication: true (expected: false, because Spring Security is not on the class path)");
@@ -39,7 +39,7 @@ public record CallProperties(@Nullable DataSize maxQueuedSize, @Nullable DataSiz
         long perChild = (this.maxQueuedSizePerChild != null) ? this.maxQueuedSizePerChild.toBytes()
                 : Math.max(1, total / 4);
         return new ExecutionSettings(total, perChild, this.blockedAfter, this.onBlocked, this.propagateAuthentication,
-                addCarriers);
+                addCarriers, threadInitializer);
     }
 
 }

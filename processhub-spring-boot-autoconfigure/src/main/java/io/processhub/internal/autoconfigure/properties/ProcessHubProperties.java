@@ -109,9 +109,9 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      * Return the settings for executing the code of children.
      * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
-    public ExecutionSettings toExecution() {
+    public ExecutionSettings toExecution(Runnable threadInitializer) {
         return PropertyValidation.under("processhub.calls",
-                () -> this.calls.toSettings(this.virtualThreads.addCarriers));
+                () -> this.calls.toSettings(this.virtualThreads.addCarriers, threadInitializer));
     }
 
     private static int bytes(DataSize size) {

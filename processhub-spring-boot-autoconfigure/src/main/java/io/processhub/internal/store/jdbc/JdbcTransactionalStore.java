@@ -280,7 +280,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     private static RuntimeException translate(SQLException failure) {
-        String task = "Writing to the ProcessHub tables";
+        String task = "Writing to the ProcessHub tables"
+                + (SqlFailure.isTimeout(failure) ? " within processhub.durability.time-limit" : "");
         return (SqlFailure.of(failure) == SqlFailure.REJECTED) ? new UncategorizedSQLException(task, null, failure)
                 : new TransientDataAccessResourceException(task + " failed: " + failure.getMessage(), failure);
     }
@@ -341,13 +342,15 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         }
 
         @Override
-        public void release() {
+        public @Nullable String release() {
+            String exceeded = this.session.exceededIdleLimit();
             try {
                 this.session.restoreIdleTime();
             }
             catch (SQLException ex) {
                 log.debug("Failed to restore the idle timeout of a broken connection.", ex);
             }
+            return exceeded;
         }
 
     }

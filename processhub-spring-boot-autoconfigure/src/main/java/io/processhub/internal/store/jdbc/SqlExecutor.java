@@ -147,9 +147,10 @@ public final class SqlExecutor {
             }
         }
         catch (TimeoutException ex) {
-            String reason = operation.abandon(result) ? "no response within " + this.workLimit.toMillis() + " ms"
+            String reason = (operation.abandon(result) ? "no response within " + this.workLimit.toMillis() + " ms"
                     : "no connection within " + this.limit.toMillis() + " ms from " + poolName()
-                            + "; the pool is exhausted or cannot reach the database";
+                            + "; the pool is exhausted or cannot reach the database")
+                    + " (processhub.durability.time-limit)";
             pause(reason, PAUSE_AFTER_TIMEOUT);
             throw operation.failure(reason);
         }
@@ -180,6 +181,9 @@ public final class SqlExecutor {
         }
         if (SqlFailure.of(error) == SqlFailure.CONFLICT) {
             return "another transaction has locked or changed the row (" + message + ")";
+        }
+        if (SqlFailure.isTimeout(error)) {
+            return message + " (processhub.durability.time-limit)";
         }
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(error);
         String root = Objects.toString(cause.getMessage(), cause.toString());

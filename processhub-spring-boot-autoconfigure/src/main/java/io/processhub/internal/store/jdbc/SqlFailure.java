@@ -52,4 +52,10 @@ enum SqlFailure {
         return "23505".equals(failure.getSQLState()) || failure.getErrorCode() == 1062;
     }
 
+    /** Return whether a statement was canceled by a statement or lock timeout. */
+    static boolean isTimeout(SQLException failure) {
+        return failure instanceof SQLTimeoutException || "57014".equals(failure.getSQLState())
+                || "55P03".equals(failure.getSQLState());
+    }
+
 }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,15 @@ public final class SqlSession {
     private static final int MAX_BYTES = 4 << 20;
 
     private static final Pattern URL_OPTIONS = Pattern.compile("[?;].*");
+
+    /**
+     * The settings that the hub's statements change within the application's transaction.
+     */
+    private static final List<String> BORROWED_SETTINGS = List.of("enable_seqscan", "plan_cache_mode", "lock_timeout");
+
+    private static final String SAVE_SETTINGS = copySettings("", "processhub.");
+
+    private static final String RESTORE_SETTINGS = copySettings("processhub.", "");
 
     private final Connection connection;
 
@@ -48,6 +58,14 @@ public final class SqlSession {
     private UnaryOperator<String> qualifier = UnaryOperator.identity();
 
     private boolean idleLimited;
+
+    private boolean ending;
+
+    /** The idle timeout that the database has confirmed last. */
+    private @Nullable IdleLimit idleLimit;
+
+    private record IdleLimit(Duration duration, String property, long since) {
+    }
 
     /** Settings to send to PostgreSQL together with the next statement. */
     private String settings = "";
@@ -163,11 +181,19 @@ public final class SqlSession {
     }
 
     private int execute(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
+        int count = send(sql, reader);
+        if (this.ending && this.idleLimit != null) {
+            this.idleLimit = new IdleLimit(this.timeout, "time-limit", System.nanoTime());
+        }
+        return count;
+    }
+
+    private int send(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
         // The PostgreSQL driver sends all parts together, including the commit.
         boolean wrapped = this.dialect == Dialect.POSTGRESQL && !this.inTransaction;
         String text = wrapped
                 ? "begin isolation level read committed; " + postgresSettings() + "; " + sql.text() + "; commit"
-                : this.settings + this.qualifier.apply(sql.text());
+                : this.settings + withinTransaction(this.qualifier.apply(sql.text()));
         this.settings = "";
         try (PreparedStatement statement = this.connection.prepareStatement(text)) {
             if (this.dialect.isMySqlFamily()) {
@@ -189,7 +215,7 @@ public final class SqlSession {
                         }
                     }
                 }
-                else {
+                else if (!hasRows) {
                     count += statement.getUpdateCount();
                 }
             }
@@ -206,6 +232,27 @@ public final class SqlSession {
             }
             throw ex;
         }
+    }
+
+    /**
+     * Keep the hub's settings from reaching the application's later statements and
+     * deferred triggers.
+     */
+    private String withinTransaction(String sql) {
+        return (this.shared && this.dialect == Dialect.POSTGRESQL)
+                ? SAVE_SETTINGS + "; set local enable_seqscan = off; "
+                        + (this.ending ? "set local lock_timeout = " + this.timeout.toMillis() + "; " : "") + sql + "; "
+                        + RESTORE_SETTINGS
+                : sql;
+    }
+
+    /**
+     * Return a query without rows that copies settings for the rest of the transaction.
+     */
+    private static String copySettings(String fromPrefix, String toPrefix) {
+        return BORROWED_SETTINGS.stream()
+            .map((name) -> "set_config('" + toPrefix + name + "', current_setting('" + fromPrefix + name + "'), true)")
+            .collect(Collectors.joining(", ", "select 1 where concat(", ") is null"));
     }
 
     /**
@@ -255,6 +302,29 @@ public final class SqlSession {
         else if (this.dialect == Dialect.POSTGRESQL) {
             run(postgresIdleLimit(limit));
         }
+        if (this.dialect != Dialect.H2) {
+            this.idleLimit = new IdleLimit(limit, "transaction-idle-timeout", System.nanoTime());
+        }
+    }
+
+    /** Explain the loss of the connection, if an idle timeout can have caused it. */
+    @Nullable String exceededIdleLimit() {
+        IdleLimit limit = this.idleLimit;
+        if (limit == null || System.nanoTime() - limit.since() < limit.duration().toNanos() || isConnected()) {
+            return null;
+        }
+        return "The database closed the connection of a child's transaction, probably because it was idle for "
+                + limit.duration().toMillis() + " ms (processhub.durability." + limit.property()
+                + "). Wait for other systems outside the transaction, or raise that property.";
+    }
+
+    private boolean isConnected() {
+        try {
+            return this.connection.isValid(timeoutSeconds());
+        }
+        catch (SQLException ex) {
+            return false;
+        }
     }
 
     private static String postgresIdleLimit(Duration limit) {
@@ -263,18 +333,22 @@ public final class SqlSession {
 
     void restoreIdleTime() throws SQLException {
         if (this.idleLimited) {
-            run("set session wait_timeout = @processhub_wait, session net_read_timeout = @processhub_read");
+            this.idleLimited = false;
+            run("set session wait_timeout = @processhub_wait, session net_read_timeout = @processhub_read, @processhub_wait = null, @processhub_read = null");
         }
     }
 
-    /** Apply the hub's settings to the rest of the application's transaction. */
+    /**
+     * Shorten the timeouts, because the transaction is about to lock a state's row and
+     * commit.
+     */
     void prepareToEnd() throws SQLException {
+        this.ending = true;
         if (this.idleLimited) {
             run("set session wait_timeout = " + timeoutSeconds());
         }
         if (this.dialect == Dialect.POSTGRESQL) {
-            this.settings = "set local enable_seqscan = off; set local lock_timeout = " + this.timeout.toMillis() + "; "
-                    + postgresIdleLimit(this.timeout) + "; ";
+            this.settings = postgresIdleLimit(this.timeout) + "; ";
         }
     }
 

@@ -1,0 +1,69 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/**
+ * Keeps the application from being ready after a hub has lost its cluster, which only a
+ * restart repairs. It polls, because Spring Boot or the application may declare readiness
+ * after the loss.
+ */
+public final class HubReadiness implements ApplicationListener<ContextRefreshedEvent>, DisposableBean {
+
+    private final ConfigurableApplicationContext context;
+
+    private final AtomicBoolean publishing = new AtomicBoolean();
+
+    private volatile @Nullable Runnable check;
+
+    HubReadiness(ConfigurableApplicationContext context) {
+        this.context = context;
+    }
+
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        if (event.getApplicationContext() == this.context && this.check == null) {
+            List<HubParts> hubs = List.copyOf(this.context.getBeansOfType(HubParts.class, false, false).values());
+            this.context.getBeanProvider(ApplicationAvailability.class).ifUnique((availability) -> {
+                Runnable task = () -> check(hubs, availability);
+                this.check = task;
+                VirtualThreadSchedulerTuner.INSTANCE.add(task);
+            });
+        }
+    }
+
+    private void check(List<HubParts> hubs, ApplicationAvailability availability) {
+        if (availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC && !this.context.isClosed()
+                && hubs.stream()
+                    .anyMatch((parts) -> parts.lifecycle().isRunning() && parts.hub().endedBecause().isPresent())
+                && this.publishing.compareAndSet(false, true)) {
+            // The application's listeners must not block the monitoring thread.
+            Threads.virtual("processhub-readiness").start(() -> {
+                AvailabilityChangeEvent.publish(this.context, ReadinessState.REFUSING_TRAFFIC);
+                this.publishing.set(false);
+            });
+        }
+    }
+
+    @Override
+    public void destroy() {
+        Runnable task = this.check;
+        if (task != null) {
+            VirtualThreadSchedulerTuner.INSTANCE.remove(task);
+        }
+    }
+
+}

@@ -1,0 +1,223 @@
+package io.processhub.internal.store.jdbc;
+
+import java.lang.ref.WeakReference;
+import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
+import java.time.Duration;
+import java.util.AbstractList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariPool;
+import com.zaxxer.hikari.util.ConcurrentBag;
+import com.zaxxer.hikari.util.ConcurrentBag.IConcurrentBagEntry;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.DirectFieldAccessor;
+
+/**
+ * A few extra connections that attached threads receive from a Hikari pool while it is
+ * exhausted. Thread-safe.
+ * <p>
+ * Neither Spring nor Hikari has an extension point for this. A proxy changes the
+ * application's bean and cannot reach a pool that is not a bean, and the connections of
+ * an enlarged pool would go to the callers at the front of its queue. However, Hikari
+ * first tries the entries in a thread-local list, and each entry returns to the pool that
+ * created it. This class reads three private fields to set that list for a child's
+ * thread. The pool and all other threads are unaffected.
+ */
+final class HikariReserve implements AutoCloseable {
+
+    private static final long ATTEMPT_MILLIS = 250;
+
+    private static final Duration POLL_INTERVAL = Duration.ofNanos(500_000);
+
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final HikariDataSource pool;
+
+    private final int size;
+
+    private final ConcurrentBag<?> entries;
+
+    private final ThreadLocal<List<@Nullable Object>> preferred;
+
+    private final boolean weak;
+
+    private final Candidates candidates = new Candidates();
+
+    /**
+     * Children have their own queue, because a thread cannot wait in those of both pools.
+     */
+    private final Lock queue = new ReentrantLock(true);
+
+    private volatile @Nullable HikariDataSource reserve;
+
+    /**
+     * Create the reserve of a pool that has started. No connection is opened yet.
+     * @throws RuntimeException if this version of Hikari lacks the fields
+     */
+    @SuppressWarnings("unchecked")
+    HikariReserve(HikariDataSource pool, int size) {
+        this.pool = pool;
+        this.size = size;
+        this.entries = entriesOf(pool);
+        this.preferred = (ThreadLocal<List<@Nullable Object>>) field(this.entries, "threadLocalList");
+        this.weak = (Boolean) field(this.entries, "useWeakThreadLocals");
+    }
+
+    private static ConcurrentBag<?> entriesOf(HikariDataSource pool) {
+        return (ConcurrentBag<?>) field(pool.getHikariPoolMXBean(), "connectionBag");
+    }
+
+    private static Object field(Object owner, String name) {
+        return Objects.requireNonNull(new DirectFieldAccessor(owner).getPropertyValue(name));
+    }
+
+    /** Make the reserve available to the current thread. */
+    void attach() {
+        this.preferred.set(this.candidates);
+    }
+
+    private IConcurrentBagEntry borrow() throws SQLException, InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(this.pool.getConnectionTimeout());
+        this.queue.lockInterruptibly();
+        this.preferred.remove();
+        try {
+            return poll(end);
+        }
+        finally {
+            attach();
+            this.queue.unlock();
+        }
+    }
+
+    private IConcurrentBagEntry poll(long end) throws SQLException, InterruptedException {
+        while (true) {
+            IConcurrentBagEntry entry = hasRoom(this.pool) ? this.entries.borrow(ATTEMPT_MILLIS, TimeUnit.MILLISECONDS)
+                    : borrowFromReserve();
+            if (entry != null) {
+                return entry;
+            }
+            if (System.nanoTime() - end > 0 || this.pool.isClosed()) {
+                try {
+                    // Let the pool count the timeout and report its cause.
+                    validate(this.pool, 0);
+                }
+                catch (SQLTransientConnectionException ex) {
+                    throw new SQLTransientConnectionException("No connection from " + this.pool.getPoolName()
+                            + " or its reserve (processhub.durability.connections) within "
+                            + this.pool.getConnectionTimeout() + " ms", ex.getSQLState(), ex);
+                }
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private @Nullable IConcurrentBagEntry borrowFromReserve() throws SQLException, InterruptedException {
+        HikariDataSource extra = Objects.requireNonNullElseGet(this.reserve, this::createReserve);
+        this.reserve = extra;
+        if (!hasRoom(extra)) {
+            return null;
+        }
+        try {
+            extra.setCredentials(this.pool.getCredentials());
+            validate(extra, ATTEMPT_MILLIS);
+            return entriesOf(extra).borrow(0, TimeUnit.MILLISECONDS);
+        }
+        catch (SQLTransientConnectionException ex) {
+            return null;
+        }
+    }
+
+    /** Make a working connection the one that this thread borrows next. */
+    private static void validate(HikariDataSource pool, long timeoutMillis) throws SQLException {
+        ((HikariPool) pool.getHikariPoolMXBean()).getConnection(timeoutMillis).close();
+    }
+
+    private static boolean hasRoom(HikariDataSource pool) {
+        return pool.getHikariPoolMXBean().getActiveConnections()
+                + pool.getHikariPoolMXBean().getThreadsAwaitingConnection() < pool.getMaximumPoolSize();
+    }
+
+    private HikariDataSource createReserve() {
+        HikariConfig config = new HikariConfig();
+        this.pool.copyStateTo(config);
+        config.setPoolName(this.pool.getPoolName() + "-processhub-reserve");
+        config.setMaximumPoolSize(this.size);
+        config.setMinimumIdle(0);
+        config.setIdleTimeout(IDLE_TIMEOUT.toMillis());
+        config.setInitializationFailTimeout(-1);
+        // The short attempts must not count as connection timeouts.
+        if (config.getMetricRegistry() != null) {
+            config.setMetricRegistry(null);
+        }
+        config.setMetricsTrackerFactory(null);
+        return new HikariDataSource(config);
+    }
+
+    @Override
+    public void close() {
+        HikariDataSource extra = this.reserve;
+        if (extra != null) {
+            extra.close();
+        }
+    }
+
+    /** Throw a checked exception through a list method to the pool, which expects it. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Exception> RuntimeException rethrow(Exception failure) throws E {
+        throw (E) failure;
+    }
+
+    /**
+     * An endless list of free entries. Hikari removes entries until it succeeds in
+     * marking one as used.
+     */
+    private final class Candidates extends AbstractList<@Nullable Object> {
+
+        @Override
+        public int size() {
+            return Integer.MAX_VALUE;
+        }
+
+        @Override
+        public @Nullable Object get(int index) {
+            return null;
+        }
+
+        @Override
+        public Object remove(int index) {
+            try {
+                IConcurrentBagEntry entry = borrow();
+                entry.setState(IConcurrentBagEntry.STATE_NOT_IN_USE);
+                return HikariReserve.this.weak ? new WeakReference<>(entry) : entry;
+            }
+            catch (SQLException | InterruptedException ex) {
+                throw rethrow(ex);
+            }
+        }
+
+        /**
+         * Called when the pool discards an entry. Only the reserve can close one of its
+         * own.
+         */
+        @Override
+        public boolean remove(@Nullable Object discarded) {
+            HikariDataSource extra = HikariReserve.this.reserve;
+            if (extra != null && discarded instanceof IConcurrentBagEntry entry
+                    && entriesOf(extra).values().contains(entry)) {
+                entry.setState(IConcurrentBagEntry.STATE_NOT_IN_USE);
+                extra.getHikariPoolMXBean().softEvictConnections();
+            }
+            return false;
+        }
+
+    }
+
+}

@@ -1,0 +1,87 @@
+package io.processhub.internal.transaction;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The entity manager of a transaction. It is accessed reflectively, because the library
+ * depends on neither JPA nor Hibernate.
+ */
+final class JpaSession {
+
+    private static final @Nullable Class<?> HOLDER = optional("org.springframework.orm.jpa.EntityManagerHolder");
+
+    private static final @Nullable Class<?> HIBERNATE = optional("org.hibernate.engine.spi.SessionImplementor");
+
+    private static final @Nullable Class<?> LISTENER = optional("org.hibernate.SessionEventListener");
+
+    private final Object session;
+
+    private JpaSession(Object holder) {
+        this.session = get(get(holder, "getEntityManager"), "getDelegate");
+    }
+
+    private static @Nullable Class<?> optional(String name) {
+        ClassLoader loader = JpaSession.class.getClassLoader();
+        return ClassUtils.isPresent(name, loader) ? ClassUtils.resolveClassName(name, loader) : null;
+    }
+
+    /** Return the session among a transaction's resources, if there is one. */
+    static @Nullable JpaSession among(List<Object> resources) {
+        return (HOLDER != null)
+                ? resources.stream().filter(HOLDER::isInstance).findFirst().map(JpaSession::new).orElse(null) : null;
+    }
+
+    boolean isHibernate() {
+        return HIBERNATE != null && HIBERNATE.isInstance(this.session);
+    }
+
+    boolean flushesOnCommit() {
+        return !isHibernate() || !get(this.session, "getHibernateFlushMode").toString().equals("MANUAL");
+    }
+
+    /** Return whether Hibernate has yet to obtain its connection. */
+    boolean isUnconnected() {
+        return isHibernate() && !(Boolean) get(get(get(this.session, "getJdbcCoordinator"), "getLogicalConnection"),
+                "isPhysicallyConnected");
+    }
+
+    /**
+     * Register callbacks that Hibernate runs before each statement, and before it returns
+     * its connection to the pool.
+     */
+    void listen(Runnable beforeStatement, Runnable beforeRelease) {
+        if (LISTENER == null || !isHibernate()) {
+            return;
+        }
+        Object listeners = Array.newInstance(LISTENER, 1);
+        Array.set(listeners, 0, Proxy.newProxyInstance(LISTENER.getClassLoader(), new Class<?>[] { LISTENER },
+                (_, method, arguments) -> {
+                    switch (method.getName()) {
+                        case "jdbcExecuteStatementStart", "jdbcExecuteBatchStart" -> beforeStatement.run();
+                        case "jdbcConnectionReleaseStart" -> beforeRelease.run();
+                        default -> {
+                        }
+                    }
+                    return ReflectionUtils.isObjectMethod(method) ? method.invoke(this, arguments) : null;
+                }));
+        ReflectionUtils.invokeMethod(
+                ClassUtils.getMethod(this.session.getClass(), "addEventListeners", listeners.getClass()), this.session,
+                new Object[] { listeners });
+    }
+
+    private static Object get(Object owner, String getter) {
+        Method method = ClassUtils.getMethod(owner.getClass(), getter);
+        ReflectionUtils.makeAccessible(method);
+        return Objects.requireNonNull(ReflectionUtils.invokeMethod(method, owner));
+    }
+
+}

@@ -1,0 +1,227 @@
+package io.processhub.internal.transaction;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.store.TransactionalStore.SharedTransaction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.aop.support.AopUtils;
+import org.springframework.jdbc.datasource.ConnectionHandle;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionTimedOutException;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * The hub's use of the connection of one of a child's Spring transactions. Used by that
+ * transaction's thread.
+ * <p>
+ * The idle timeout must be in force before the first lock is taken, but a lazy connection
+ * must not be fetched before the application has chosen its route. Such a connection is
+ * therefore joined directly before its first statement.
+ */
+final class TransactionConnection implements TransactionSynchronization {
+
+    private static final Logger log = EscapingLogger.of(TransactionConnection.class);
+
+    /** The methods of a connection that precede any statement. */
+    private static final Set<String> FIRST_USE = Set.of("createStatement", "prepareStatement", "prepareCall",
+            "setSavepoint", "unwrap", "getTargetConnection");
+
+    private static final ThreadLocal<@Nullable TransactionConnection> TIMED_OUT = new ThreadLocal<>();
+
+    private final TransactionalStore database;
+
+    private final @Nullable TransactionExecution execution;
+
+    private final List<ConnectionHolder> holders;
+
+    private final @Nullable JpaSession jpa;
+
+    private boolean resolved;
+
+    private boolean released;
+
+    private @Nullable SharedTransaction shared;
+
+    private @Nullable String exceededTimeout;
+
+    /**
+     * Prepare to join the current transaction.
+     * @param resources the resources that this transaction has bound to the thread
+     * @param execution the transaction, or {@code null} if its manager is not observed
+     */
+    TransactionConnection(TransactionalStore database, List<Object> resources,
+            @Nullable TransactionExecution execution) {
+        this.database = database;
+        this.execution = execution;
+        this.holders = resources.stream()
+            .filter(ConnectionHolder.class::isInstance)
+            .map(ConnectionHolder.class::cast)
+            .toList();
+        this.jpa = JpaSession.among(resources);
+    }
+
+    /**
+     * Join the connection now or at its first use, and return {@code false} if it is
+     * known to reach another database.
+     */
+    boolean open() {
+        TransactionSynchronizationManager.registerSynchronization(this);
+        if (this.jpa != null) {
+            this.jpa.listen(this::join, this::release);
+        }
+        if ((this.jpa != null && this.jpa.isUnconnected())
+                || this.holders.stream().anyMatch(TransactionConnection::mayBeLazy)) {
+            this.holders.forEach(this::joinAtFirstUse);
+            return true;
+        }
+        return join() != null;
+    }
+
+    private static boolean mayBeLazy(ConnectionHolder holder) {
+        try {
+            return holder.getConnection().isWrapperFor(ConnectionProxy.class);
+        }
+        catch (SQLException ex) {
+            return false;
+        }
+    }
+
+    private void joinAtFirstUse(ConnectionHolder holder) {
+        ConnectionHandle handle = Objects.requireNonNull(holder.getConnectionHandle());
+        Object observed = Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(),
+                new Class<?>[] { ConnectionProxy.class }, (proxy, method, arguments) -> {
+                    if (!this.resolved && FIRST_USE.contains(method.getName())) {
+                        // Fetch the connection first, so that a failure arrives as it
+                        // would without the hub.
+                        handle.getConnection().getMetaData();
+                        join();
+                    }
+                    return switch (method.getName()) {
+                        case "equals" -> proxy == arguments[0];
+                        case "hashCode" -> System.identityHashCode(proxy);
+                        case "getTargetConnection" -> DataSourceUtils.getTargetConnection(handle.getConnection());
+                        default -> AopUtils.invokeJoinpointUsingReflection(handle.getConnection(), method, arguments);
+                    };
+                });
+        // The manager keeps its own reference to the holder, so the holder cannot be
+        // replaced.
+        Method setter = Objects
+            .requireNonNull(ReflectionUtils.findMethod(ConnectionHolder.class, "setConnection", Connection.class));
+        ReflectionUtils.makeAccessible(setter);
+        ReflectionUtils.invokeMethod(setter, holder, observed);
+    }
+
+    /**
+     * Return the transaction on the hub's database, or {@code null} if it is on another.
+     * Fetches a lazy connection.
+     */
+    @Nullable SharedTransaction join() {
+        if (!this.resolved && !this.released) {
+            // Set first, because the hub's own statements also count as a use.
+            this.resolved = true;
+            try {
+                this.shared = find();
+            }
+            catch (RuntimeException ex) {
+                this.resolved = false;
+                throw ex;
+            }
+        }
+        return this.shared;
+    }
+
+    private @Nullable SharedTransaction find() {
+        for (ConnectionHolder holder : this.holders) {
+            SharedTransaction joined = this.database.join(holder.getConnection());
+            if (joined != null) {
+                joined.limitIdleTime(Duration.ofMillis(holder.hasTimeout() ? holder.getTimeToLiveInMillis() : 0));
+                return joined;
+            }
+        }
+        return null;
+    }
+
+    boolean isJoined() {
+        return this.shared != null;
+    }
+
+    /**
+     * Let JPA run its callbacks and meet its constraints before the state's row is
+     * locked.
+     */
+    void flushJpa() {
+        if (this.jpa != null && this.jpa.flushesOnCommit() && this.execution instanceof TransactionStatus status
+                && !status.isRollbackOnly()) {
+            status.flush();
+        }
+    }
+
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public void beforeCompletion() {
+        if (this.jpa != null && !this.jpa.isHibernate()) {
+            // Another provider may return the connection during the commit, without
+            // notice.
+            join();
+            release();
+        }
+    }
+
+    @Override
+    public void afterCommit() {
+        release();
+    }
+
+    @Override
+    public void afterCompletion(int status) {
+        release();
+        if (status != STATUS_COMMITTED && this.exceededTimeout != null) {
+            log.warn("{}", this.exceededTimeout);
+            TIMED_OUT.set(this);
+        }
+    }
+
+    private void release() {
+        if (this.shared != null && !this.released) {
+            this.exceededTimeout = this.shared.release();
+        }
+        this.released = true;
+    }
+
+    /**
+     * Replace the failure of a transaction that has exceeded an idle timeout, because
+     * Spring reports only a failed rollback.
+     */
+    static void reportTimeout(TransactionExecution execution, @Nullable Throwable failure) {
+        TransactionConnection ended = TIMED_OUT.get();
+        if (ended != null && ended.execution == execution) {
+            TIMED_OUT.remove();
+            RuntimeException timeout = new TransactionTimedOutException(String.valueOf(ended.exceededTimeout));
+            Optional.ofNullable(failure).ifPresent(timeout::addSuppressed);
+            throw timeout;
+        }
+    }
+
+}

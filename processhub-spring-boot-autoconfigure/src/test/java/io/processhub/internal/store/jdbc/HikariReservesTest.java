@@ -1,0 +1,91 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLTransientConnectionException;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+/** Also detects a version of HikariCP whose private fields have changed. */
+class HikariReservesTest {
+
+    @AutoClose("destroy")
+    private final HikariReserves reserves = new HikariReserves();
+
+    @AutoClose
+    private final HikariDataSource pool = new HikariDataSource();
+
+    @AutoClose
+    private final ExecutorService child = Executors.newSingleThreadExecutor();
+
+    @BeforeEach
+    void configure() {
+        this.pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID());
+        this.pool.setMaximumPoolSize(1);
+        this.pool.setConnectionTimeout(500);
+        this.reserves.enable(1);
+    }
+
+    @Test
+    void onlyAttachedThreadsUseTheReserveAndItIsLimited() throws Exception {
+        this.reserves.postProcessAfterInitialization(this.pool, "pool");
+        try (Connection _ = this.pool.getConnection()) {
+            this.child.execute(() -> this.reserves.attach(null));
+            try (Connection _ = borrowInChild()) {
+                assertThatExceptionOfType(ExecutionException.class).isThrownBy(this::borrowInChild)
+                    .withCauseInstanceOf(SQLTransientConnectionException.class)
+                    .withMessageContaining("processhub.durability.connections");
+            }
+            assertThatExceptionOfType(SQLTransientConnectionException.class).isThrownBy(this.pool::getConnection);
+            borrowInChild().close();
+        }
+        try (Connection _ = borrowInChild()) {
+            assertThat(this.pool.getHikariPoolMXBean().getActiveConnections()).isOne();
+            assertThat(this.pool.getHikariPoolMXBean().getTotalConnections()).isOne();
+        }
+    }
+
+    @Test
+    void poolOfACustomRouterIsFoundAndItsReserveClosesAfterIt() throws Exception {
+        DataSource router = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return "unused";
+            }
+
+            @Override
+            protected DataSource determineTargetDataSource() {
+                return HikariReservesTest.this.pool;
+            }
+        };
+        try (Connection _ = router.getConnection()) {
+            this.child.execute(() -> this.reserves.attach(router));
+            borrowInChild().close();
+        }
+        this.pool.close();
+        this.reserves.attach(null);
+        JdbcTemplate direct = new JdbcTemplate(new DriverManagerDataSource(this.pool.getJdbcUrl()));
+        await().until(() -> direct.queryForList("select 1 from information_schema.sessions").size() == 1);
+    }
+
+    private Connection borrowInChild() throws Exception {
+        return this.child.submit(() -> this.pool.getConnection()).get();
+    }
+
+}
