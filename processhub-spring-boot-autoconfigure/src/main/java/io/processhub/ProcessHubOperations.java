@@ -639,6 +639,9 @@ public interface ProcessHubOperations {
     /**
      * Delete the state, alarm and idempotency keys of an entity, in order with its calls.
      * A later call finds a new entity. Deleting an entity that does not exist succeeds.
+     * <p>
+     * If an entity deletes itself in a call, message, alarm or listener, the future
+     * completes at once. The deletion is then the last change that this work commits.
      * @param api an interface that exactly one entity type implements
      * @param id the ID of the entity
      * @return a future that completes when the deletion is confirmed, or fails with a

@@ -6,10 +6,10 @@ import java.util.function.UnaryOperator;
  * The state of a child, which the hub stores. Declare it as a constructor parameter of a
  * {@link HubProcess} class, and keep nothing that must survive in other fields.
  * <p>
- * A call, message, alarm, event listener or scheduled method is one transaction. If it
- * returns, the hub commits its changes before it replies. If it throws, nothing changes.
- * Both also apply to changes that it makes to the value in place. Do not keep the value
- * in a field, because each call may receive a new copy.
+ * A call, message, alarm, event listener or scheduled method commits its changes when it
+ * returns, including those that it makes to the value in place. An attempt that throws
+ * leaves nothing, apart from Spring transactions that it has committed. Do not keep the
+ * value in a field, because each call may receive a new copy.
  * <p>
  * Within a Spring transaction, the state is committed and rolled back together with the
  * application's SQL. Outside both a call and a transaction, for example in
@@ -49,7 +49,7 @@ public interface State<T> {
      * @param value the new value
      * @throws ChildStateException if the value cannot be stored, if it cannot be part of
      * the current Spring transaction, or if another thread has changed the state since
-     * this thread read it
+     * this thread, or a call with an incomplete result, read it
      */
     void set(T value);
 

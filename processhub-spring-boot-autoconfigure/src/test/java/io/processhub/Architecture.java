@@ -38,8 +38,8 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.state.CallTransaction;
 import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.transaction.CallTransaction;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
 
@@ -89,11 +89,12 @@ final class Architecture {
         table.put("event", List.of("", "runtime"));
         table.put("monitor", List.of("", "protocol", "runtime"));
         table.put("transaction", List.of("", "protocol", "runtime", "store", "json", "type", "state"));
-        table.put("query", table.get("transaction"));
+        table.put("handover", with(table.get("transaction"), "transaction"));
+        table.put("query", with(table.get("transaction"), "handover"));
         table.put("mailbox", with(table.get("transaction"), "monitor", "transaction"));
         table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
         table.put("message", with(table.get("entity"), "entity"));
-        table.put("child", with(table.get("mailbox"), "restart", "mailbox", "entity"));
+        table.put("child", with(table.get("mailbox"), "restart", "handover", "mailbox", "entity"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "transaction", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "type", "event"));
         table.put("hub",
@@ -301,8 +302,8 @@ final class Architecture {
      */
     static ArchRule applicationCodeRunsOnIsolatedThreads() {
         return noClasses()
-            .that(in(List.of("child", "mailbox", "transaction", "entity", "message", "call", "event", "source", "state",
-                    "store", "type", "hub")))
+            .that(in(List.of("child", "mailbox", "handover", "transaction", "entity", "message", "call", "event",
+                    "source", "state", "store", "type", "hub")))
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(
                     describe("a factory method of Thread", (target) -> target.getOwner().isEquivalentTo(Thread.class)

@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import jakarta.persistence.EntityManager;
 import org.hibernate.Session;
@@ -113,7 +113,7 @@ final class Breakpoints implements TransactionExecutionListener {
     @Override
     public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
         versionBeforeWrite.remove();
-        ChildState child = UnitOfWork.currentChild();
+        StateBinding child = UnitOfWork.currentChild();
         if (failure != null || child == null || this.armed.isEmpty()) {
             return;
         }
@@ -147,7 +147,7 @@ final class Breakpoints implements TransactionExecutionListener {
 
     @Override
     public void beforeCommit(TransactionExecution transaction) {
-        ChildState child = UnitOfWork.currentChild();
+        StateBinding child = UnitOfWork.currentChild();
         Long before = versionBeforeWrite.get();
         if (child == null || before == null || version(child) == before) {
             return;
@@ -174,19 +174,19 @@ final class Breakpoints implements TransactionExecutionListener {
      * Read the state's version within the transaction, which shows whether the hub has
      * written it.
      */
-    private long version(ChildState child) {
+    private long version(StateBinding child) {
         return (child.row() != null) ? this.jdbc.queryForObject(
                 "select coalesce(max(version), 0) from PROCESSHUB_ENTITY where hub_id = 'shop' and child_key = ?",
                 Long.class, child.row().key().value()) : 0;
     }
 
-    private List<Breakpoint> find(Kind kind, ChildState child) {
+    private List<Breakpoint> find(Kind kind, StateBinding child) {
         return this.armed.stream()
             .filter((point) -> point.kind() == kind && child.key().value().startsWith(point.prefix()))
             .toList();
     }
 
-    private boolean take(Kind kind, ChildState child) {
+    private boolean take(Kind kind, StateBinding child) {
         return find(kind, child).stream().anyMatch(this.armed::remove);
     }
 

@@ -41,17 +41,18 @@ import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.mailbox.ChildObserver;
-import io.processhub.internal.message.ReactiveTransactions;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.DurableStateStore;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.StateStore;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.CustomStores;
+import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.EntityStore;
@@ -339,14 +340,15 @@ public final class HubBeans {
                             + " cannot have replicas.",
                     "Set processhub.redundancy.strategy to singularity, or assign the entity types to a separate hub with @HubProcess(hub = ...).");
         }
-        StateStore store = new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId());
+        HazelcastStateStore map = new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId());
+        HubStores store = new HubStores(map);
         if (isDurable()) {
             List<String> durable = entityTypes.stream().filter(types::isDurable).toList();
 
             StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
                     HazelcastStateStore.nonDurableId(this.properties.hubId()));
-            store = new DurableStateStore(store, nonDurable, get(DurableStores.class).states(), stateRows(durable),
-                    types::isDurable, get(DurableStores.class).monitor());
+            store = new HubStores(nonDurable, new DurableStateStore(map, get(DurableStores.class).states(),
+                    stateRows(durable), get(DurableStores.class).monitor()), types::isDurable);
         }
         if (store.database() != null) {
             ReactiveTransactions.observe(this.factory);

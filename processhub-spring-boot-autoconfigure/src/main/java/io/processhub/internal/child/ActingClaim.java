@@ -5,19 +5,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
+import io.processhub.AlarmListener;
 import io.processhub.ChildSpec;
 import io.processhub.ChildStateException;
 import io.processhub.Claim;
+import io.processhub.Handover;
 import io.processhub.Role;
+import io.processhub.internal.handover.AlarmBinding;
+import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogText;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.state.ChildState;
+import io.processhub.internal.state.StateLoader;
 import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.StateBinding;
+import io.processhub.internal.transaction.TransactionalState;
 import io.processhub.internal.type.ChildTypes;
+import io.processhub.internal.type.InjectedState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -59,7 +67,14 @@ public final class ActingClaim {
      */
     private final Object lock = new Object();
 
-    private volatile ChildState state;
+    private final StateBinding.Child child;
+
+    private volatile StateLoader loader;
+
+    /** The epoch under which {@link #loader} opens the state. */
+    private volatile long loaderEpoch;
+
+    private volatile StateBinding state;
 
     /**
      * The claim that was received last. During a promotion, it has not taken effect yet.
@@ -90,9 +105,10 @@ public final class ActingClaim {
      * Create an instance for an incarnation whose bean has not been created yet.
      * @param onClaimApplied called with a new claim once it has taken effect; must not
      * block
+     * @param deleted ends the instance of a deleted entity
      */
-    ActingClaim(Effect.StartChild start, ChildHost host, ExecutionState executionState,
-            Consumer<Claim> onClaimApplied) {
+    ActingClaim(Effect.StartChild start, ChildHost host, ExecutionState executionState, Consumer<Claim> onClaimApplied,
+            Runnable deleted) {
         this.spec = start.spec();
         this.resumed = start.resumed();
         this.stoppedAt = start.stoppedAt();
@@ -103,18 +119,60 @@ public final class ActingClaim {
         this.onClaimApplied = onClaimApplied;
         this.latest = start.claim();
         this.currentClaim = start.claim();
-        this.state = stateUnder(start.claim());
+        this.child = new StateBinding.Child(host.hubId(), this.spec.key(), this.spec.type(), host.checkpoints(),
+                deleted);
+        this.state = new StateBinding(this.child);
+        this.loader = loaderFor(start.claim());
+        this.loaderEpoch = start.claim().epoch();
     }
 
-    private ChildState stateUnder(Claim claim) {
-        ChildState created = new ChildState(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
-                this.spec.type(), this.host.types().stateType(this.spec.type()) != null, this.host.checkpoints(),
-                this.executionState, this::superseded);
-        created.startedAs(this.resumed || claim.epoch() != this.start.epoch(), this.stoppedAt);
-        if (this.host.types().retention(this.spec.type()) != null) {
-            created.stampWrites();
+    private StateLoader loaderFor(Claim claim) {
+        String type = this.spec.type();
+        return new StateLoader(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
+                new StateLoader.Request(type, this.host.types().stateType(type) != null,
+                        this.host.types().retention(type) != null, this.resumed || claim.epoch() != this.start.epoch(),
+                        this.stoppedAt),
+                this.host.checkpoints(), this.executionState, this::superseded);
+    }
+
+    /**
+     * Choose how a bean keeps its data, and load that. The store is not accessed for a
+     * bean without data.
+     */
+    private StateBinding bind(ChildTypes.Instance instance, StateLoader source) throws InterruptedException {
+        InjectedState injected = instance.state();
+        if (injected != null) {
+            TransactionalState bound = new TransactionalState(this.child, source.load(false), injected.type());
+            bound.requireReadable();
+            injected.bind(bound);
+            return bound;
         }
-        return created;
+        return switch (instance.bean()) {
+            case Handover<?> _ -> new HandoverBinding(this.child, source.load(false), instance, this.executionState);
+            case AlarmListener _ -> new AlarmBinding(this.child, source.load(false));
+            default -> new StateBinding(this.child);
+        };
+    }
+
+    /**
+     * Record that the bean could not be initialized, so that its fields are never stored.
+     */
+    void discardBean() {
+        if (this.loader.loaded() instanceof ChildState loaded) {
+            this.state = new AlarmBinding(this.child, loaded);
+        }
+    }
+
+    /** Stop saving the bean's state, without waiting for the store. */
+    private void standDown() {
+        if (this.loader.loaded() instanceof ChildState loaded) {
+            loaded.setAccess(ChildState.Access.STANDBY);
+        }
+        this.state = new StateBinding(this.child);
+    }
+
+    StateLoader loader() {
+        return this.loader;
     }
 
     private void superseded(long by) {
@@ -124,7 +182,7 @@ public final class ActingClaim {
     }
 
     /** Return the state that belongs to the claim in effect. */
-    ChildState state() {
+    StateBinding state() {
         return this.state;
     }
 
@@ -159,7 +217,7 @@ public final class ActingClaim {
      * @return a stage that completes when {@link #begin} no longer has to wait
      */
     CompletionStage<?> prefetchState() {
-        return (hasState(this.start) && this.host.types().surelyHasState(this.spec.type())) ? this.state.prefetch()
+        return (hasState(this.start) && this.host.types().surelyHasState(this.spec.type())) ? this.loader.prefetch()
                 : CompletableFuture.completedStage(null);
     }
 
@@ -173,15 +231,16 @@ public final class ActingClaim {
             Claim claim = latest();
             if (hasState(claim)) {
                 if (claim.epoch() != this.start.epoch()) {
-                    this.state = stateUnder(claim);
+                    this.loader = loaderFor(claim);
+                    this.loaderEpoch = claim.epoch();
                 }
                 this.wasActive = true;
-                this.state.begin(built);
+                this.state = bind(built, this.loader);
+                if (this.state instanceof HandoverBinding handover) {
+                    handover.restore();
+                }
 
                 standDownUnless(claim);
-            }
-            else {
-                this.state.standBy(built.bean());
             }
         }
     }
@@ -192,7 +251,7 @@ public final class ActingClaim {
      */
     private synchronized void standDownUnless(Claim claim) {
         if (this.latest != claim) {
-            this.state.standDown();
+            standDown();
         }
     }
 
@@ -217,7 +276,7 @@ public final class ActingClaim {
         }
         else {
             if (claim.role() == Role.PASSIVE) {
-                this.state.standDown();
+                standDown();
             }
             applyClaim(claim);
         }
@@ -239,7 +298,7 @@ public final class ActingClaim {
         try {
             synchronized (this.lock) {
                 if (isLatest(claim)) {
-                    completePromotion(stateFor(claim), claim);
+                    loadAndPromote(claim);
                 }
             }
         }
@@ -272,24 +331,26 @@ public final class ActingClaim {
      * @throws InterruptedException if the promotion is canceled
      * @throws ChildStateException if the state cannot be restored
      */
-    private ChildState stateFor(Claim claim) throws InterruptedException {
+    private void loadAndPromote(Claim claim) throws InterruptedException {
         ChildTypes.Instance instance = this.built;
-        if (instance == null || this.state.isPersistedUnder(claim.epoch())) {
-            return this.state;
+        if (instance == null || this.state.state() != null && this.loaderEpoch == claim.epoch()) {
+            completePromotion(this.loader, this.state, claim);
+            return;
         }
-        ChildState next = stateUnder(claim);
-        boolean given = next.begin(instance);
-
-        if (!given && next.isPersisted() && this.wasActive) {
+        StateLoader source = loaderFor(claim);
+        StateBinding next = bind(instance, source);
+        if (next instanceof HandoverBinding handover && !handover.restore() && this.wasActive) {
             throw new ChildStateException(this.spec.key(),
                     "no checkpoint exists, and this instance holds stale state from an earlier epoch", null);
         }
         this.wasActive = true;
-        return next;
+        completePromotion(source, next, claim);
     }
 
-    private synchronized void completePromotion(ChildState next, Claim claim) {
+    private synchronized void completePromotion(StateLoader source, StateBinding next, Claim claim) {
         if (isLatest(claim)) {
+            this.loader = source;
+            this.loaderEpoch = claim.epoch();
             this.state = next;
             applyClaim(claim);
         }
@@ -311,7 +372,9 @@ public final class ActingClaim {
     void end() {
         interrupt();
         synchronized (this.lock) {
-            this.state.end();
+            if (this.loader.loaded() instanceof ChildState loaded) {
+                loaded.end(this.state::isLocked);
+            }
         }
     }
 

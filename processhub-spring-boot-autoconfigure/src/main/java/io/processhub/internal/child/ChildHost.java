@@ -2,7 +2,6 @@ package io.processhub.internal.child;
 
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.processhub.ChildKey;
@@ -35,20 +34,18 @@ import io.processhub.internal.type.ChildTypes;
  * from a child does not count as a failure
  * @param monitor monitors calls and callbacks
  * @param timers fires alarms and passivates entities
- * @param upgraded whether every member supports alarms
  * @param deliveries makes a child execute its stored messages; must not block
  */
 public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Checkpoints checkpoints,
         Consumer<List<IncomingCall>> returnedCalls, ChildObserver observer, BiConsumer<ChildKey, byte[]> stateOffers,
         Consumer<CoordinatorInput> signals, Consumer<ProcessHubEvent> events, RedundancyStrategy redundancy,
-        ShutdownFlag shutdownFlag, ExecutionMonitor monitor, ChildTimers timers, BooleanSupplier upgraded,
-        Consumer<ChildKey> deliveries) {
+        ShutdownFlag shutdownFlag, ExecutionMonitor monitor, ChildTimers timers, Consumer<ChildKey> deliveries) {
 
     /** Return a copy that sends lifecycle signals to the given consumer. */
     public ChildHost with(Consumer<CoordinatorInput> signals) {
         return new ChildHost(this.hubId, this.types, this.lease, this.checkpoints, this.returnedCalls, this.observer,
                 this.stateOffers, signals, this.events, this.redundancy, this.shutdownFlag, this.monitor, this.timers,
-                this.upgraded, this.deliveries);
+                this.deliveries);
     }
 
 }

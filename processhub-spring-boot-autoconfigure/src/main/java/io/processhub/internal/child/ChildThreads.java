@@ -248,7 +248,7 @@ public final class ChildThreads {
      */
     public CompletionStage<?> verifyState(ChildKey key) {
         Incarnation incarnation = this.running.get(key);
-        return (incarnation != null) ? incarnation.claim().state().verify() : CompletableFuture.allOf();
+        return (incarnation != null) ? incarnation.claim().loader().verify() : CompletableFuture.allOf();
     }
 
     /** Return the monitor of the children's calls and callbacks. */

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 
 import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.transaction.StateOwner;
+import io.processhub.internal.state.StateOwner;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,6 +23,7 @@ import io.processhub.RoleAware;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.entity.Passivation;
 import io.processhub.internal.entity.TimedChild;
+import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogRateLimiter;
@@ -43,7 +45,10 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.state.ChildState;
+import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.transaction.Attempts;
+import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
@@ -129,9 +134,8 @@ public final class Incarnation implements TimedChild {
         String name = name();
         this.executionState = new ExecutionState(host.lease(), threads(name).newThread(() -> runMainThread(null)),
                 this::fenced);
-        this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied);
-        this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed, this.main,
-                host.upgraded());
+        this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied, this::retire);
+        this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed);
         this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock(),
                 host.types().isPipelined(type()));
         this.freezing = new MigrationPause(this, this.executionState, this.acting::state, host);
@@ -192,17 +196,15 @@ public final class Incarnation implements TimedChild {
 
     private ChildMailbox newMailbox() {
         return new ChildMailbox(this.main, threads(name() + "/call"), this.context::isActive, this::fenced,
-                new Callee.Operations(this.gate, (theirs) -> this.acting.state().merge(theirs), this::delete,
+                new Callee.Operations(this.gate, (theirs) -> this.context.handover().merge(theirs),
                         () -> this.host.deliveries().accept(key()), this::maintain),
                 this::returnCalls, (call) -> this.host.observer()
                     .handle(this.host.hubId(), this.context.spec(), call.method(), call.context()));
     }
 
     private void maintain(IncomingCall call) {
-        new EntityMaintenance(this.host.checkpoints().settings(), this.host.types()).execute(call, state(), () -> {
-            this.mailbox.close();
-            complete();
-        });
+        new EntityMaintenance(this.host.checkpoints().settings(), this.host.types()).execute(call, state(),
+                this.acting.loader(), this::retire);
     }
 
     /** Return the idle timeout if this is an entity, otherwise null. */
@@ -211,11 +213,10 @@ public final class Incarnation implements TimedChild {
     }
 
     /**
-     * Delete the entity and end this incarnation. The bean's fields still hold the
-     * deleted state, so the bean must not serve another call.
+     * End an entity whose state has been deleted or replaced. The bean's fields are
+     * outdated, so it must not serve another call.
      */
-    private void delete() {
-        this.acting.state().delete();
+    private void retire() {
         this.mailbox.close();
         complete();
     }
@@ -264,6 +265,11 @@ public final class Incarnation implements TimedChild {
             task.drop();
         }
         return task.executed();
+    }
+
+    @Override
+    public void continuesUntil(CompletionStage<?> result) {
+        Objects.requireNonNull(UnitOfWork.current()).continuesUntil(result);
     }
 
     private boolean hasActiveRole() {
@@ -380,7 +386,7 @@ public final class Incarnation implements TimedChild {
     }
 
     @Override
-    public ChildState state() {
+    public StateBinding state() {
         return this.acting.state();
     }
 
@@ -515,15 +521,16 @@ public final class Incarnation implements TimedChild {
         if (instance.state() != null) {
             UnitOfWork.setMainThreadOf(this::state);
         }
-        if (instance.state() != null || state().database() != null && !(instance.bean() instanceof Handover<?>)) {
-            UnitOfWork.advise(instance.bean());
+        if (instance.state() != null || state().database() != null
+                && !(instance.bean() instanceof Handover<?> || instance.bean() instanceof AlarmListener)) {
+            Attempts.observe(instance.bean());
         }
         if (!instance.hasRun() && instance.bean() instanceof ChildLifecycle lifecycle) {
             lifecycle.onActivate();
         }
         Duration idleTimeout = idleTimeout();
-        if (!instance.hasRun()) {
-            this.acting.state().recordInitial();
+        if (!instance.hasRun() && state() instanceof HandoverBinding handover) {
+            handover.recordInitial();
         }
         if (idleTimeout != null) {
             this.host.timers().addEntity(this, new Passivation(this, this.gate, idleTimeout));
@@ -559,16 +566,20 @@ public final class Incarnation implements TimedChild {
         // Send the state to the child's other copy for merging. Without a quorum
         // strategy, do so also when a newer claim has replaced this one, because this
         // bean may hold changes that the other copy has never seen.
-        if (this.offersState || this.acting.state().isSuperseded() && !this.host.lease().isRequired()) {
-            this.acting.state().offer(this.host.stateOffers());
+        if (state() instanceof HandoverBinding handover
+                && (this.offersState || handover.state().isSuperseded() && !this.host.lease().isRequired())) {
+            handover.offer(this.host.stateOffers());
         }
         boolean entity = idleTimeout() != null;
-        if (entity && this.initialized != null && !(reason instanceof ExitReason.Completed)) {
-            guarded("exportState", () -> this.acting.state().export());
+        if (entity && this.initialized != null && !(reason instanceof ExitReason.Completed)
+                && state() instanceof HandoverBinding handover) {
+            guarded("exportState", handover::export);
         }
         this.acting.end();
-        if (entity && reason instanceof ExitReason.Completed) {
-            guarded("the removal of its empty entry", () -> this.acting.state().removeIfEmpty());
+        if (entity && reason instanceof ExitReason.Completed
+                && this.acting.loader().loaded() instanceof ChildState loaded) {
+            guarded("the removal of its empty entry",
+                    () -> loaded.removeIfEmpty(this.host.types().stateType(type()) != null));
         }
         if (instance != null && this.initialized != null && !instance.hasRun()
                 && instance.bean() instanceof ChildLifecycle lifecycle) {
@@ -659,7 +670,7 @@ public final class Incarnation implements TimedChild {
             .failedActivation()
             .record("Entity " + key()
                     + " could not be activated. The log and the dashboard's Entities view show the cause.");
-        state().discardBean();
+        this.acting.discardBean();
         state().recordError("activation", ex);
         List<IncomingCall> calls = this.mailbox.closeAfterFirstCall(FIRST_CALL);
         for (int i = 0; i < calls.size(); i++) {
@@ -688,7 +699,9 @@ public final class Incarnation implements TimedChild {
 
     private void deleteUnread(IncomingCall call) {
         try {
-            this.acting.state().deleteUnread();
+            ChildState unread = this.acting.loader().load(true);
+            unread.stage(StateJournal::delete);
+            unread.confirm();
             call.reply(new CallResult.Shared(null));
         }
         catch (InterruptedException | RuntimeException ex) {

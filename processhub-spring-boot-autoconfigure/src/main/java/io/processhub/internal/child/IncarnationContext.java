@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
@@ -12,12 +11,13 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.ChildStateException;
 import io.processhub.Claim;
+import io.processhub.Handover;
 import io.processhub.MemberId;
 import io.processhub.ReceivedMessage;
 import io.processhub.Role;
+import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.transaction.ConfirmedWrites;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +35,9 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     private final Runnable onUse;
 
-    private final ChildThread main;
-
-    private final BooleanSupplier upgraded;
-
     private volatile boolean hasAlarms;
+
+    private volatile boolean hasHandover;
 
     /**
      * The spec from the registry, replaced by the customized spec once the bean exists.
@@ -59,10 +57,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
      * @param onUse called each time the child checks whether it is active, saves a
      * checkpoint or sleeps
      */
-    IncarnationContext(Effect.StartChild start, ExecutionState executionState, ActingClaim acting, Runnable onUse,
-            ChildThread main, BooleanSupplier upgraded) {
-        this.main = main;
-        this.upgraded = upgraded;
+    IncarnationContext(Effect.StartChild start, ExecutionState executionState, ActingClaim acting, Runnable onUse) {
         this.spec = start.spec();
         this.claim = start.claim();
         this.executionState = executionState;
@@ -81,6 +76,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     void built(ChildSpec customized, ChildTypes.Instance instance) {
         this.args = instance.args();
         this.hasAlarms = instance.bean() instanceof AlarmListener;
+        this.hasHandover = instance.bean() instanceof Handover<?>;
         this.spec = customized;
     }
 
@@ -135,29 +131,42 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public void checkpoint(Object state) {
         this.onUse.run();
-        this.acting.state().checkpoint(state);
+        if (!this.hasHandover) {
+            throw new ChildStateException(key(),
+                    "cannot be saved, because the child does not implement " + Handover.class.getName(), null);
+        }
+        // The checkpoints of a standby, and of one of several active replicas, are
+        // ignored.
+        if (this.acting.state() instanceof HandoverBinding handover) {
+            handover.checkpoint(state);
+        }
     }
 
     @Override
     public void save(Object state) {
         this.onUse.run();
-        confirmUnlessInCall(this.acting.state().save(state));
+        handover().save(state);
     }
 
     @Override
     public void saveAndWait(Object state) {
         this.onUse.run();
-        this.acting.state().save(state).confirm();
+        HandoverBinding handover = handover();
+        handover.save(state);
+        handover.state().confirm();
+    }
+
+    HandoverBinding handover() {
+        if (this.acting.state() instanceof HandoverBinding handover) {
+            return handover;
+        }
+        throw this.acting.state().unsupported(Handover.class);
     }
 
     @Override
     public void setAlarm(Instant time) {
         if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST_ALARM)) {
             throw new IllegalArgumentException("alarm: " + time + " (expected: a time from 1970 to 9999)");
-        }
-        if (!this.upgraded.getAsBoolean()) {
-            throw new ChildStateException(key(),
-                    "alarms cannot be set until every member runs a version of ProcessHub that supports them", null);
         }
         changeAlarm(time);
     }
@@ -175,7 +184,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
                     "an alarm cannot be set, because the child does not implement " + AlarmListener.class.getName(),
                     null);
         }
-        confirmUnlessInCall(this.acting.state().setAlarm(time));
+        this.acting.state().setAlarm(time);
     }
 
     @Override
@@ -186,17 +195,6 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public Optional<Instant> alarm() {
         return Optional.ofNullable(this.acting.state().alarm());
-    }
-
-    /**
-     * Wait for the store to confirm a change, unless the change was made during a call.
-     * {@link ReplyGate} confirms all changes of a call together, before the reply is
-     * sent.
-     */
-    private void confirmUnlessInCall(ConfirmedWrites writes) {
-        if (!this.main.isInCall()) {
-            writes.confirm();
-        }
     }
 
     @Override

@@ -3,6 +3,8 @@ package io.processhub.internal.child;
 import java.util.function.Supplier;
 
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.handover.HandoverBinding;
+import io.processhub.internal.handover.StatefulBean;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogText;
 import io.processhub.internal.mailbox.ChildMailbox;
@@ -10,7 +12,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.StateBinding;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -27,13 +29,14 @@ public final class MigrationPause {
 
     private final ExecutionState executionState;
 
-    private final Supplier<ChildState> state;
+    private final Supplier<StateBinding> state;
 
     private final ChildHost host;
 
     private volatile Effect.@Nullable FreezeChild request;
 
-    MigrationPause(Incarnation incarnation, ExecutionState executionState, Supplier<ChildState> state, ChildHost host) {
+    MigrationPause(Incarnation incarnation, ExecutionState executionState, Supplier<StateBinding> state,
+            ChildHost host) {
         this.incarnation = incarnation;
         this.executionState = executionState;
         this.state = state;
@@ -45,22 +48,23 @@ public final class MigrationPause {
      * @param frozen called once the child has been asked to return from {@code run}
      */
     public void begin(Effect.FreezeChild freeze, Runnable frozen) {
-        ChildState kept = this.state.get();
-        if (kept.isPreparedForHandOver() && (freeze.forced() || !kept.checksReadiness())) {
+        if (!(this.state.get() instanceof HandoverBinding handover)
+                || handover.bean().isPrepared() && (freeze.forced() || !handover.bean().checksReadiness())) {
             pause(freeze, frozen);
             return;
         }
-        Threads.virtual("processhub-freeze-" + LogText.inLine(freeze.key())).start(() -> checkAndPause(freeze, frozen));
+        Threads.virtual("processhub-freeze-" + LogText.inLine(freeze.key()))
+            .start(() -> checkAndPause(handover.bean(), freeze, frozen));
     }
 
-    private void checkAndPause(Effect.FreezeChild freeze, Runnable frozen) {
+    private void checkAndPause(StatefulBean bean, Effect.FreezeChild freeze, Runnable frozen) {
         try {
-            String objection = freeze.forced() ? null : this.state.get().notReadyReason();
+            String objection = freeze.forced() ? null : bean.notReadyReason();
             if (objection != null) {
                 reject(freeze, true, objection);
                 return;
             }
-            this.state.get().prepareHandOver();
+            bean.prepare();
             pause(freeze, frozen);
         }
         catch (InterruptedException ex) {
@@ -105,10 +109,10 @@ public final class MigrationPause {
      */
     boolean handOverOrResume() throws InterruptedException {
         Effect.FreezeChild freeze = this.request;
-        if (freeze == null || !freeze.handover() || !this.state.get().isPersisted()) {
+        if (freeze == null || !freeze.handover() || !(this.state.get() instanceof HandoverBinding handover)) {
             return false;
         }
-        ChildState.HandoverResult handedOver = this.state.get().handOver();
+        HandoverBinding.Result handedOver = handover.handOver();
         String problem = handedOver.problem();
         if (problem == null) {
             publishOutcome(ProcessHubEvent.HandoverOutcome.DELIVERED, handedOver.bytes(), null);

@@ -10,11 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.processhub.AlarmListener;
 import io.processhub.internal.mailbox.LocalTask;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.state.CallTransaction;
 import io.processhub.internal.state.EntitySettings;
-import io.processhub.internal.state.StateJournal;
-import io.processhub.internal.transaction.ChildState;
-import io.processhub.internal.transaction.ConfirmedWrites;
+import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +57,7 @@ public final class AlarmTimer {
      * time; never blocks.
      */
     AlarmStatus tick(Instant now) {
-        ChildState state = this.incarnation.state();
+        StateBinding state = this.incarnation.state();
         Instant alarm = state.isAlarmDue(now) ? state.alarm() : null;
         if (alarm == null) {
             return AlarmStatus.NONE;
@@ -132,41 +129,23 @@ public final class AlarmTimer {
     }
 
     private void deliver(Object bean) {
-        ChildState state = this.incarnation.state();
-        ConfirmedWrites writes = state.writes();
-        // Check the alarm again, because a call that was queued first may have changed
-        // it.
-        if (writes == null || !state.isAlarmDue(this.clock.instant())) {
-            return;
-        }
-        long before = writes.read(StateJournal::changes);
-        Instant due = state.alarm();
-        UnitOfWork unit = state.isOwned() ? UnitOfWork.current() : null;
+        UnitOfWork unit = Objects.requireNonNull(UnitOfWork.current());
+        StateBinding child = unit.child();
         try {
-            if (unit != null) {
-                deliver((AlarmListener) bean, state, unit);
-            }
-            else {
+            unit.lock();
+            // Check the alarm again, because a call that was queued first may have
+            // changed it.
+            if (child.awaitEarlierCommits() && child.isAlarmDue(this.clock.instant())
+                    && child.alarm() instanceof Instant due) {
+                unit.handlesAlarm(due);
                 ((AlarmListener) bean).onAlarm();
-                writes.change((journal) -> journal.alarmHandled(before));
+                unit.flush();
+                this.delay = Duration.ZERO;
             }
-            this.delay = Duration.ZERO;
         }
         catch (Throwable ex) {
-            if (unit == null) {
-                writes.change((journal) -> journal.restoreAlarm(before, due));
-            }
             retryLater(ex);
             throw new LocalTask.ReportedFailure(ex);
-        }
-    }
-
-    private void deliver(AlarmListener bean, ChildState state, UnitOfWork unit) throws Exception {
-        unit.lock();
-        if (state.awaitEarlierCommits() && state.isAlarmDue(this.clock.instant())) {
-            unit.transaction().triggeredBy(new CallTransaction.Trigger.Alarm(Objects.requireNonNull(state.alarm())));
-            bean.onAlarm();
-            unit.flush();
         }
     }
 

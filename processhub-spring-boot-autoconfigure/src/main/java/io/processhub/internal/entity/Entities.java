@@ -11,7 +11,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,7 +27,8 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.AlarmIndex;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.store.HubStores;
+import io.processhub.internal.store.StateQueries;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,7 @@ public final class Entities {
 
     private final ChildTypes types;
 
-    private final StateStore store;
+    private final HubStores store;
 
     private final InstantSource clock;
 
@@ -112,14 +112,13 @@ public final class Entities {
 
     /**
      * Start deleting the entities whose retention has passed.
-     * @param upgraded whether all members record the times of their writes
      */
-    public void startRetention(DueWork polling, ChildClient.Caller calls, BooleanSupplier upgraded) {
+    public void startRetention(DueWork polling, ChildClient.Caller calls) {
         for (String type : this.types.names()) {
             Duration retention = this.types.retention(type);
             if (retention != null) {
-                polling.start("apply the retention of entity type '" + type + "'", new RetentionSweep(type, retention,
-                        this.maintenance, calls, () -> upgraded.getAsBoolean() && isPoller(type)));
+                polling.start("apply the retention of entity type '" + type + "'",
+                        new RetentionSweep(type, retention, this.maintenance, calls, () -> isPoller(type)));
             }
         }
     }
@@ -141,7 +140,7 @@ public final class Entities {
     /** Polls the alarms in one store. */
     private final class Poller implements DueWork.Source {
 
-        private final StateStore source;
+        private final StateQueries source;
 
         private final List<String> alarmed;
 
@@ -159,7 +158,7 @@ public final class Entities {
 
         private volatile AlarmStatus status = AlarmStatus.NONE;
 
-        Poller(StateStore source, List<String> alarmed) {
+        Poller(StateQueries source, List<String> alarmed) {
             this.source = source;
             this.alarmed = alarmed;
 

@@ -15,12 +15,13 @@ import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.StateReader;
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.state.StateLoader;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.TransactionalStore;
-import io.processhub.internal.transaction.ChildState;
-import io.processhub.internal.transaction.ConfirmedWrites;
+import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
@@ -73,16 +74,16 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
      * Execute a request on the entity's member.
      * @param end ends the instance, whose bean has become outdated
      */
-    public void execute(IncomingCall call, ChildState state, Runnable end) {
+    public void execute(IncomingCall call, StateBinding child, StateLoader loader, Runnable end) {
         try {
-            ConfirmedWrites writes = state.openForRepair();
-            Result result = UnitOfWork.within(state, (unit) -> {
+            ChildState state = loader.load(true);
+            Result result = UnitOfWork.within(child, (unit) -> {
                 unit.lock();
-                state.exportAndAwait();
+                child.writeUnsaved();
                 return (call.args().values(SIGNATURE.parameters())[0] instanceof Replacement replacement)
-                        ? replace(state, writes, replacement) : expire(state);
+                        ? replace(state, replacement) : expire(state);
             });
-            writes.confirm();
+            state.confirm();
             if (result.outcome() == Outcome.DONE) {
                 end.run();
             }
@@ -94,7 +95,7 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
         }
     }
 
-    private Result replace(ChildState state, ConfirmedWrites writes, Replacement replacement) {
+    private Result replace(ChildState state, Replacement replacement) {
         byte[] valid;
         try {
             valid = new StateReader(this.settings, this.types).validate(state.key(),
@@ -103,10 +104,13 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
         catch (ChildStateException ex) {
             return new Result(Outcome.INVALID, String.valueOf(ex.getMessage()));
         }
-        if (!writes.read((journal) -> revisionOf(journal.state())).equals(replacement.revision())) {
+        if (!state.read((journal) -> revisionOf(journal.state())).equals(replacement.revision())) {
             return new Result(Outcome.CHANGED, "");
         }
-        state.replace(valid);
+        state.stage((journal) -> {
+            journal.save(valid);
+            state.setAccess(ChildState.Access.CLOSED);
+        });
         return new Result(Outcome.DONE, "");
     }
 
@@ -120,7 +124,7 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
             state.stage(StateJournal::requireWrite);
             return new Result(Outcome.CHANGED, "");
         }
-        state.delete();
+        state.stage(StateJournal::delete);
         return new Result(Outcome.DONE, "");
     }
 

@@ -98,7 +98,7 @@ public final class Passivation {
         CompletableFuture<Boolean> attempt = new CompletableFuture<>();
         this.incarnation.submit("passivation", (_) -> {
             try {
-                this.incarnation.state().exportAndAwait();
+                this.incarnation.state().writeUnsaved();
                 completeIfUnused(this.gate.uses());
             }
             catch (RuntimeException ex) {
@@ -113,7 +113,7 @@ public final class Passivation {
             return;
         }
         try {
-            this.incarnation.state().exportAndAwait();
+            this.incarnation.state().writeUnsaved();
         }
         catch (RuntimeException ex) {
             this.notBefore = System.nanoTime() + RETRY_DELAY;

@@ -2,7 +2,7 @@ package io.processhub.internal.entity;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.mailbox.ChildMailbox;
-import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.type.ChildInbox;
 
 /** One instance of a child, as its alarm and its idle timeout need it. */
@@ -13,7 +13,7 @@ public interface TimedChild extends ChildInbox {
     String type();
 
     /** Return the state that belongs to the claim in effect. */
-    ChildState state();
+    StateBinding state();
 
     ChildMailbox mailbox();
 

@@ -12,8 +12,8 @@ import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateStore;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ final class CheckpointCleaner {
 
     private static final int MAX_CONCURRENT_DELETES = 32;
 
-    private final StateStore store;
+    private final HubStores store;
 
     private final ChildTypes types;
 
@@ -37,7 +37,7 @@ final class CheckpointCleaner {
 
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_DELETES);
 
-    CheckpointCleaner(StateStore store, ChildTypes types, RegistryView view) {
+    CheckpointCleaner(HubStores store, ChildTypes types, RegistryView view) {
         this.store = store;
         this.types = types;
         this.view = view;
@@ -69,8 +69,7 @@ final class CheckpointCleaner {
 
     private void delete(ChildKey key, ChildRecord row) {
         this.permits.acquireUninterruptibly();
-        this.store.forType(row.spec().type())
-            .deleteStopped(new StateClaim(key, row.startId(), row.epoch()))
+        this.store.deleteStopped(row.spec().type(), new StateClaim(key, row.startId(), row.epoch()))
             .whenComplete((forgotten, failure) -> {
                 this.permits.release();
                 if (failure != null) {

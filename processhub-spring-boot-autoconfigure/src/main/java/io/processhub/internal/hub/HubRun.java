@@ -54,7 +54,7 @@ import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
 import org.jspecify.annotations.Nullable;
@@ -154,7 +154,7 @@ final class HubRun {
 
     private final ChildTimers childTimers;
 
-    private final StateStore store;
+    private final HubStores store;
 
     private @Nullable LoadMeter loadMeter;
 
@@ -219,7 +219,7 @@ final class HubRun {
         this.threads = new ChildThreads(
                 new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls, guardedObserver,
                         this.calls::merge, this::onChildInput, listener, strategies, leaving,
-                        new ExecutionMonitor(execution), this.childTimers, () -> true, this.delivery::deliver),
+                        new ExecutionMonitor(execution), this.childTimers, this.delivery::deliver),
                 this.locator::isClaimed);
         this.stalls = new StallReports(self.id(), this.coordinator, this.threads, cluster);
         this.maintenance = new StateMaintenance(this.threads, checkpoints, types, cluster::isMerging);
@@ -321,7 +321,7 @@ final class HubRun {
         this.timer.add("fire alarms and passivate entities", this.childTimers);
         this.loop.start();
         this.entities.open(this.dueWork);
-        this.entities.startRetention(this.dueWork, this.calls, () -> true);
+        this.entities.startRetention(this.dueWork, this.calls);
         if (this.store.database() != null) {
             this.dueWork.start("poll the stored messages", this.messagePoller);
         }

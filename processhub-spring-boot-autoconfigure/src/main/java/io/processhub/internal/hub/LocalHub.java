@@ -48,7 +48,7 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
 import io.processhub.runtime.StoredState;
@@ -71,7 +71,7 @@ public final class LocalHub implements Hub {
 
     private final ChildTypes types;
 
-    private final StateStore states;
+    private final HubStores states;
 
     private final Calls calls;
 

@@ -17,7 +17,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
-import io.processhub.internal.store.DurableStateStore;
+import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 
@@ -67,14 +67,16 @@ final class StateMaintenance implements Runnable {
         this.checkpoints = checkpoints;
         this.entitiesInMemory = types.entityTypes(Object.class)
             .stream()
-            .anyMatch((type) -> !(checkpoints.store().forType(type) instanceof DurableStateStore));
+            .anyMatch((type) -> !checkpoints.store().isDurable(type));
     }
 
     void open() {
-        this.unsubscribe = this.checkpoints.store().onPartitionLost(() -> {
-            this.lost.set(true);
-            this.due.set(true);
-        });
+        if (this.checkpoints.store().memory() instanceof ReplicatedStateStore map) {
+            this.unsubscribe = map.onPartitionLost(() -> {
+                this.lost.set(true);
+                this.due.set(true);
+            });
+        }
     }
 
     void close() {
@@ -145,11 +147,12 @@ final class StateMaintenance implements Runnable {
      * never blocks.
      */
     void expire(Instant before) {
-        if (this.entitiesInMemory && System.nanoTime() - this.purgedAt > PURGE_INTERVAL) {
+        if (this.entitiesInMemory && System.nanoTime() - this.purgedAt > PURGE_INTERVAL
+                && this.checkpoints.store().memory() instanceof ReplicatedStateStore map) {
             this.purgedAt = System.nanoTime();
             Threads.virtual("processhub-purge").start(() -> {
                 try {
-                    this.checkpoints.store().purgeDeletions(before);
+                    map.purgeDeletions(before);
                 }
                 catch (RuntimeException ex) {
                     log.info("Failed to purge the records of deleted entities; will retry: {}",

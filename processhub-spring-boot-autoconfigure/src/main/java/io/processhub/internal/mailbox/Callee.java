@@ -1,6 +1,5 @@
 package io.processhub.internal.mailbox;
 
-import java.lang.annotation.Target;
 import java.lang.reflect.Type;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,13 +15,11 @@ import java.util.function.Consumer;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
-import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
-import io.processhub.internal.type.DeclaredExceptions;
 import io.processhub.internal.type.ReactiveReturnAdapter;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -71,51 +68,11 @@ public final class Callee {
      *
      * @param gate delays each reply until the call's writes are confirmed
      * @param merge merges a serialized state into the bean's state
-     * @param delete deletes the entity that the bean represents
      * @param deliver makes the child execute its stored messages
      * @param maintain executes and answers a request to repair or expire the entity
      */
-    public record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable delete, Runnable deliver,
+    public record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable deliver,
             Consumer<IncomingCall> maintain) {
-    }
-
-    /**
-     * Converts the return value or exception of one call into a {@link CallResult}. It
-     * holds no reference to the call's arguments, so that they can be garbage collected.
-     */
-    private record Outcome(ChildKey key, String method, ChildMethods.@Nullable Target target, ValueJson json,
-            boolean expectsDeclared, CallTicket ticket) {
-
-        CallResult returned(@Nullable Object value) {
-            return finish(CallResult.of(value, (this.target != null) ? this.target.reply() : void.class, this.json));
-        }
-
-        CallResult threw(Throwable thrown) {
-            // A business exception would make the caller believe that nothing has
-            // changed.
-            boolean committed = this.ticket.hasCommittedEarly();
-            String declared = (this.target == null || committed) ? null
-                    : DeclaredExceptions.write(thrown, DeclaredExceptions.of(this.target.method()), this.json);
-            if (declared == null || !this.expectsDeclared) {
-                CallFailures.log(this.key, this.method, thrown);
-                this.ticket.recordError(this.method, thrown);
-            }
-            this.ticket.rollBack(declared != null);
-            return finish(new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
-                    (committed ? "the method lacks @Transactional, so its changes were already committed when it threw "
-                            : "the call threw ") + FailureText.withCauses(thrown),
-                    thrown.getClass().getName(), declared)));
-        }
-
-        /**
-         * Wait until the store has confirmed the child's saved changes, and return the
-         * result to send.
-         */
-        CallResult finish(CallResult result) {
-            this.ticket.record(result, this.json);
-            return this.ticket.release(result);
-        }
-
     }
 
     /** Begin what a queued call will need, without blocking. */
@@ -134,7 +91,7 @@ public final class Callee {
      */
     @Nullable Throwable execute(IncomingCall call) {
         if (call.replies() instanceof LocalTask task) {
-            return run(task, call.key());
+            return run(task, call);
         }
         if (call.method().equals(ChildMethods.MAINTAIN)) {
             this.operations.maintain().accept(call);
@@ -152,32 +109,43 @@ public final class Callee {
             call.fail(Reason.NOT_SUPPORTED, this.methods.missing(call.method()));
             return null;
         }
-        CallTicket ticket = this.operations.gate().admit(call, this.methods);
-        if (ticket == null) {
+        CallOutcome outcome = this.operations.gate().admit(call, this.methods, target);
+        if (outcome == null) {
             return null;
         }
-        Outcome outcome = new Outcome(call.key(), call.method(), target, call.args().json(),
-                call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), ticket);
-        Object reply;
+        UnitOfWork unit = outcome.unit();
+        Object reply = null;
         CompletionStage<?> stage;
         boolean invoked = false;
         try {
             if (target != null) {
                 @Nullable Object[] args = call.args().values(target.types());
-                ticket.begin(call, target, isConcurrent());
+                if (ChildMethods.isAsync(target.method())) {
+                    unit.mayContinueElsewhere();
+                }
                 invoked = true;
                 reply = target.call(this.bean, args);
             }
-            else {
-                ticket.beginExclusively(call.method());
-                reply = operate(call);
+            else if (call.method().equals(ChildMethods.DELETE)) {
+                unit.transaction().delete();
+            }
+            else if (call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
+                this.operations.merge().accept(theirs);
             }
             stage = ReactiveReturnAdapter.future(reply, call.timeLeft());
-            ticket.returned();
+            unit.flush();
+            if (outcome.message() != null && unit.attempts().wasSkipped()) {
+                // The work may be running elsewhere, so it must be neither repeated nor
+                // forgotten.
+                unit.suspend();
+                throw new IllegalStateException(
+                        "Advice skipped the method or moved it to another thread, so the hub cannot tell whether its work has completed.");
+            }
         }
         catch (Throwable ex) {
+            unit.resultCompleted();
             CallResult failure = failed(outcome, ex, invoked);
-            if ((ex instanceof InterruptedException || ticket.isWriteFailure(ex))
+            if ((ex instanceof InterruptedException || unit.isWriteFailure(ex))
                     && call.replies() instanceof MessageAttempt attempt) {
                 // Count the attempt, because a message that always hangs must not stay
                 // first in its inbox.
@@ -193,20 +161,30 @@ public final class Callee {
             awaitReply(call, stage, outcome);
         }
         else {
+            unit.resultCompleted();
             call.reply(outcome.returned(reply));
         }
         return null;
     }
 
-    private @Nullable Throwable run(LocalTask task, ChildKey key) {
-        CallTicket ticket = this.operations.gate().ticket();
-        ticket.begin(task.operation(), isConcurrent());
-        Throwable thrown = task.run(key, this.bean, ticket);
-        if (thrown != null) {
-            ticket.recordError(task.operation(), thrown);
-        }
+    private @Nullable Throwable run(LocalTask task, IncomingCall call) {
+        ChildKey key = call.key();
+        StateBinding child = this.operations.gate().child();
+        UnitOfWork unit = child.begin(task.operation(), isConcurrent(), null);
+        Throwable thrown = task.run(key, this.bean, unit);
         try {
-            ticket.confirm();
+            if (thrown == null && unit.hasState() && unit.continuation() instanceof CompletionStage<?> stage) {
+                awaitReply(call, stage, new CallOutcome(unit, this.operations.gate(), task.operation(), null,
+                        call.args().json(), false, false, null));
+            }
+            else if (thrown == null) {
+                unit.finish(null);
+            }
+            else {
+                unit.resultCompleted();
+                child.recordError(task.operation(), thrown);
+                unit.fail(null, false, "");
+            }
             return thrown;
         }
         catch (ChildStateException ex) {
@@ -218,42 +196,29 @@ public final class Callee {
         }
     }
 
-    private @Nullable Object operate(IncomingCall call) {
-        if (call.method().equals(ChildMethods.DELETE)) {
-            this.operations.delete().run();
-        }
-        else if (call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
-            this.operations.merge().accept(theirs);
-        }
-        return null;
-    }
-
-    private CallResult failed(Outcome outcome, Throwable thrown, boolean invoked) {
+    private CallResult failed(CallOutcome outcome, Throwable thrown, boolean invoked) {
         if (!invoked && thrown instanceof JacksonException ex) {
-            return outcome.finish(CallResult.Failed.notExecuted(Reason.NOT_SERIALIZABLE,
+            return outcome.failed(CallResult.Failed.notExecuted(Reason.NOT_SERIALIZABLE,
                     "the arguments do not match the method's parameters: " + ex.getOriginalMessage()));
         }
-        if (outcome.ticket().wasDeniedConnection(this.bean, thrown)) {
-            CallFailures.log(outcome.key(), outcome.method(), thrown);
-            outcome.ticket().rollBack(false);
-            return outcome.finish(CallResult.Failed.of(Reason.OVERLOADED,
+        if (outcome.unit().wasDeniedConnection(thrown)) {
+            CallFailures.log(outcome.unit().child().key(), outcome.method(), thrown);
+            return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED,
                     "the call was not executed: " + FailureText.withCauses(thrown)));
         }
-        if (outcome.ticket().isWriteFailure(thrown)) {
-            CallFailures.log(outcome.key(), outcome.method(), thrown);
-            outcome.ticket().rollBack(false);
-            return outcome.finish(CallResult.Failed.of(Reason.CHILD_STOPPED,
+        if (outcome.unit().isWriteFailure(thrown)) {
+            CallFailures.log(outcome.unit().child().key(), outcome.method(), thrown);
+            return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
                     "the transaction was rolled back: " + thrown.getMessage()));
         }
         if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
-            outcome.ticket().rollBack(false);
-            return outcome.finish(CallResult.Failed.of(Reason.CHILD_STOPPED,
+            return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
                     "the call was interrupted because the child was stopped"));
         }
         return outcome.threw(thrown);
     }
 
-    private void awaitReply(IncomingCall call, CompletionStage<?> stage, Outcome outcome) {
+    private void awaitReply(IncomingCall call, CompletionStage<?> stage, CallOutcome outcome) {
         // The child may retain its future indefinitely. Capture a token instead of the
         // call, so that the future does not retain the arguments.
         Object token = new Object();
@@ -269,19 +234,29 @@ public final class Callee {
                 result.complete(reply);
             }
         });
-        if (!result.isDone()) {
-            outcome.ticket().suspend();
+        CallResult running = new CallResult.Shared(null);
+        if (!result.isDone()
+                && outcome.gate().release(running, outcome.unit()::suspend) instanceof CallResult.Failed unconfirmed) {
+            removePendingReply(token);
+            call.reply(unconfirmed);
+            return;
         }
         long caller = Thread.currentThread().threadId();
         result.whenComplete((reply, failure) -> {
+            outcome.unit().resultCompleted();
             UnitOfWork completing = (Thread.currentThread().threadId() != caller) ? UnitOfWork.current() : null;
             if (completing != null && completing.hasState()) {
                 // The reply may show a change that the completing call has not committed
                 // yet.
-                completing.afterEnd((problem) -> Threads.virtual("processhub-confirm")
-                    .start(() -> fulfil(token, outcome, reply, (failure != null) ? failure : problem)));
+                completing.ended()
+                    .thenAccept(
+                            (committed) -> Threads.virtual("processhub-confirm")
+                                .start(() -> fulfil(token, outcome, reply, (failure != null || committed) ? failure
+                                        : new ChildStateException(completing.child().key(),
+                                                "the call that completed this reply was rolled back or not confirmed",
+                                                null))));
             }
-            else if ((failure != null || outcome.ticket().mayWait()) && Thread.currentThread().threadId() != caller) {
+            else if ((failure != null || outcome.mayWait()) && Thread.currentThread().threadId() != caller) {
                 // Wait for the store on a new thread, because the thread that completed
                 // the future might not be allowed to block.
                 Threads.virtual("processhub-confirm").start(() -> fulfil(token, outcome, reply, failure));
@@ -294,10 +269,18 @@ public final class Callee {
         this.onPendingReply.run();
     }
 
-    private void fulfil(Object token, Outcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
+    private void fulfil(Object token, CallOutcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
         Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
                 : failure;
-        if (beginCompletion(token) || outcome.ticket().mayWait() || UnitOfWork.current() != null) {
+        if (beginCompletion(token) || outcome.mayWait() || UnitOfWork.current() != null) {
+            try {
+                if (cause == null) {
+                    outcome.unit().flush();
+                }
+            }
+            catch (ChildStateException ex) {
+                cause = ex;
+            }
             CallResult result = (cause == null) ? outcome.returned(reply) : outcome.threw(cause);
             IncomingCall open = removePendingReply(token);
             if (open != null) {

@@ -1,7 +1,6 @@
 package io.processhub.internal.mailbox;
 
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -106,17 +105,6 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         this.returnedCalls = returnedCalls;
         this.waiting = new CallQueue(main.monitor());
         main.serve(this);
-    }
-
-    /** Create the mailbox of a bean that has no stored state. */
-    public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
-            Consumer<byte[]> merging, Consumer<List<IncomingCall>> returnedCalls,
-            Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
-        this(main, threads, active, restart,
-                new Callee.Operations(new ReplyGate(() -> null, InstantSource.system(), false), merging, () -> {
-                }, () -> {
-                }, (_) -> {
-                }), returnedCalls, callObserver);
     }
 
     /**

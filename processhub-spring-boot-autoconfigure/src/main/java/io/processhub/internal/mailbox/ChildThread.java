@@ -110,16 +110,6 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
         };
     }
 
-    /**
-     * Return whether the calling thread is executing a call to the child that this object
-     * belongs to.
-     */
-    public boolean isInCall() {
-        ChildThread current = current();
-        return current != null && current.call != null && current.monitor == this.monitor
-                && current.key.equals(this.key);
-    }
-
     ExecutionMonitor monitor() {
         return this.monitor;
     }

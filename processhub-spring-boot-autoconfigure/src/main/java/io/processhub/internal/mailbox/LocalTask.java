@@ -5,8 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
+import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.Claim;
+import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,22 +24,20 @@ public record LocalTask(String operation, Consumer<Object> action, BooleanSuppli
         CompletableFuture<Boolean> executed) implements CallReplies {
 
     /** Run the action, and return the exception that it threw or {@code null}. */
-    @Nullable Throwable run(ChildKey key, Object bean, CallTicket ticket) {
+    @Nullable Throwable run(ChildKey key, Object bean, UnitOfWork unit) {
         if (!this.allowed.getAsBoolean()) {
             drop();
             return null;
         }
         try {
             this.action.accept(bean);
-            ticket.returned();
+            unit.flush();
             return null;
         }
         catch (ReportedFailure ex) {
-            ticket.rollBack(false);
             return ex.getCause();
         }
         catch (Throwable ex) {
-            ticket.rollBack(false);
             CallFailures.log(key, this.operation, ex);
             return ex;
         }
@@ -58,14 +58,17 @@ public record LocalTask(String operation, Consumer<Object> action, BooleanSuppli
     }
 
     /**
-     * Log and drop the task. The mailbox reports a result for a task only when it rejects
-     * the task because it is full.
+     * Log and drop the task if the mailbox has rejected it. Any other failure has been
+     * logged.
      */
     @Override
     public void completed(ChildKey key, long number, CallResult outcome) {
-        CallFailures.log(key, this.operation,
-                new IllegalStateException("The task was skipped, because the child's mailbox is full."));
-        drop();
+        if (outcome instanceof CallResult.Failed failed
+                && failed.failure().reason() == ChildCallException.Reason.OVERLOADED) {
+            CallFailures.log(key, this.operation,
+                    new IllegalStateException("The task was skipped, because the child's mailbox is full."));
+            drop();
+        }
     }
 
     /** Fails a task whose action has already logged the cause. */

@@ -211,8 +211,12 @@ public final class OutgoingCall {
         Throwable declared = (failure.thrown() != null && failure.exception() != null)
                 ? DeclaredExceptions.read(failure.thrown(), failure.exception(), this.exceptions, this.args.json())
                 : null;
-        return (declared != null) ? declared : new ChildCallException(this.key, failure.reason(),
+        ChildCallException described = new ChildCallException(this.key, failure.reason(),
                 "child '" + this.key + "': " + failure.text(), failure.thrown(), failure.notExecuted(), isKeyed());
+        if (declared != null && failure.text().startsWith(CallOutcome.AFTER_COMMIT)) {
+            declared.addSuppressed(described);
+        }
+        return (declared != null) ? declared : described;
     }
 
     private @Nullable Object read(String json) {

@@ -14,13 +14,16 @@ import io.processhub.internal.json.CanonicalArguments;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.store.StateEnvelope;
-import io.processhub.internal.store.StateRow;
-import io.processhub.internal.transaction.ChildState;
-import io.processhub.internal.transaction.ConfirmedWrites;
+import io.processhub.internal.transaction.CallTransaction.Trigger;
+import io.processhub.internal.transaction.StateBinding;
+import io.processhub.internal.transaction.TransactionalState;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.DeclaredExceptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplyGate {
 
-    private final Supplier<@Nullable ChildState> state;
+    private final Supplier<StateBinding> child;
 
     private final InstantSource clock;
 
@@ -44,19 +47,14 @@ public final class ReplyGate {
 
     private volatile long lastUsedNanos;
 
-    /**
-     * Create a gate.
-     * @param state returns null for a bean without stored state
-     */
-    public ReplyGate(Supplier<@Nullable ChildState> state, InstantSource clock, boolean pipelined) {
+    public ReplyGate(Supplier<StateBinding> child, InstantSource clock, boolean pipelined) {
         this.pipelined = pipelined;
-        this.state = state;
+        this.child = child;
         this.clock = clock;
     }
 
-    @Nullable ConfirmedWrites writes() {
-        ChildState current = this.state.get();
-        return (current != null) ? current.writes() : null;
+    StateBinding child() {
+        return this.child.get();
     }
 
     /** Return how many calls have ended. */
@@ -81,60 +79,76 @@ public final class ReplyGate {
     }
 
     /**
-     * Begin a call that has no idempotency key, and return the {@link CallTicket} that
-     * confirms the call's writes.
-     */
-    CallTicket ticket() {
-        return new CallTicket(this, this.state.get(), null);
-    }
-
-    boolean isPipelined() {
-        return this.pipelined;
-    }
-
-    /**
      * Look up the idempotency key of a queued call, so that the keys of many calls share
      * a query.
      */
     void prefetchKey(IncomingCall call, ChildMethods methods) {
-        ChildState current = this.state.get();
-        StateRow row = (current != null) ? current.row() : null;
-        ConfirmedWrites writes = writes();
-        IdempotencyKey key = (row != null) ? IdempotencyKey.read(call.context()) : null;
-        if (row != null && writes != null && key != null) {
-            writes.prefetch(row, key.hash(), key.identity(methods.stableName(call.method())));
+        if (child().state() instanceof ChildState state
+                && IdempotencyKey.read(call.context()) instanceof IdempotencyKey key) {
+            state.keys().prefetch(key.hash(), key.identity(methods.stableName(call.method())));
         }
     }
 
-    void used() {
+    /**
+     * Wait for the commit that a result depends on, and return a failure instead if it is
+     * not confirmed.
+     */
+    CallResult release(CallResult result, Runnable commit) {
         touch();
         this.uses.incrementAndGet();
+        try {
+            commit.run();
+            return result;
+        }
+        catch (ChildStateException ex) {
+            return CallResult.Failed.of(Reason.CHILD_STOPPED,
+                    ex.getMessage() + ". The child restarts from its stored state.");
+        }
     }
 
-    private @Nullable CallTicket admit(MessageAttempt attempt) {
-        ChildState current = Objects.requireNonNull(this.state.get());
+    /**
+     * Begin a call, or return {@code null} if it must not be executed and has received a
+     * response.
+     */
+    @Nullable CallOutcome admit(IncomingCall call, ChildMethods methods, ChildMethods.@Nullable Target target) {
+        StateBinding current = child();
+        IdempotencyKey key = IdempotencyKey.read(call.context());
+        MessageAttempt message = (call.replies() instanceof MessageAttempt attempt) ? attempt : null;
+        Trigger trigger = (message != null) ? admit(current, message)
+                : (key != null) ? admit(current, key, call, methods) : null;
+        if (trigger == null && (message != null || key != null)) {
+            return null;
+        }
+        UnitOfWork unit = (target == null) ? UnitOfWork.begin(current, call.method())
+                : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
+        CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(), key != null,
+                call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), message);
+        if (this.pipelined && ChildThread.current() instanceof ChildThread thread) {
+            unit.pipeline(thread::beginCommitting);
+        }
+        if (message != null) {
+            unit.deliversFrom(message.outbox());
+        }
+        if (key != null) {
+            unit.attempts().encodeRepliesWith((value) -> outcome.encode(outcome.resultOf(value)));
+        }
+        return outcome;
+    }
+
+    private static @Nullable Trigger admit(StateBinding current, MessageAttempt attempt) {
         String obstacle = current.messageObstacle(attempt.outbox());
         if (obstacle == null && current.awaitEarlierCommits() && attempt.pending().getAsBoolean()) {
-            return ticket();
+            return new Trigger.Delivery(attempt.message());
         }
         attempt.end((obstacle != null) ? MessageAttempt.Verdict.UNSUPPORTED : MessageAttempt.Verdict.INTERRUPTED,
                 Objects.toString(obstacle, ""));
         return null;
     }
 
-    /**
-     * Begin a call, checking its idempotency key if it has one.
-     * @return the {@link CallTicket} that confirms the call's writes, or {@code null} if
-     * the call must not be executed and has already received a response
-     */
-    @Nullable CallTicket admit(IncomingCall call, ChildMethods methods) {
-        IdempotencyKey key = IdempotencyKey.read(call.context());
-        if (key == null) {
-            return (call.replies() instanceof MessageAttempt attempt) ? admit(attempt) : ticket();
-        }
-        ChildState current = this.state.get();
-        ConfirmedWrites writes = (current != null) ? current.writes() : null;
-        if (current == null || writes == null) {
+    private @Nullable Trigger admit(StateBinding current, IdempotencyKey key, IncomingCall call, ChildMethods methods) {
+        ChildState state = current.state();
+        boolean transactional = current instanceof TransactionalState;
+        if (state == null) {
             call.fail(Reason.NOT_SUPPORTED,
                     "the call was not executed: an idempotency key is stored with the state, so the"
                             + " child must implement Handover or have a State, and have exactly one active replica");
@@ -143,11 +157,11 @@ public final class ReplyGate {
         Instant now = this.clock.instant();
         StateEnvelope.Receipt receipt = new StateEnvelope.Receipt(key.sentAt(), now.toEpochMilli(), null,
                 key.identity(methods.stableName(call.method())),
-                current.isOwned() ? fingerprint(call.args(), methods.find(call.method())) : 0);
+                transactional ? fingerprint(call.args(), methods.find(call.method())) : 0);
         Admission admission;
         try {
-            admission = writes.admit(new StateJournal.KeyedCall(key.hash(), receipt, key.retry(), current.isOwned()),
-                    current.row(), now);
+            admission = state.keys()
+                .admit(new StateJournal.KeyedCall(key.hash(), receipt, key.retry(), transactional), now);
         }
         catch (ChildStateException ex) {
             call.reply(CallResult.Failed.notExecuted(Reason.CHILD_STOPPED,
@@ -156,9 +170,9 @@ public final class ReplyGate {
         }
         switch (admission) {
             case Admission.Execute execute -> {
-                return new CallTicket(this, current, execute);
+                return new Trigger.Key(execute);
             }
-            case Admission.Replay replay -> call.reply(ticket().release(decode(replay.reply())));
+            case Admission.Replay replay -> call.reply(release(decode(replay.reply()), state::confirm));
             case Admission.Conflict _ -> call.reply(new CallResult.Failed(new CallMessage.Failure(Reason.NOT_SUPPORTED,
                     "the idempotency key has been used with other arguments",
                     IdempotencyConflictException.class.getName())));

@@ -10,6 +10,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.transaction.ThreadTransactions;
 import io.processhub.internal.transaction.TransactionParticipant;
 import org.jspecify.annotations.Nullable;
 

@@ -20,7 +20,8 @@ import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StoredMessage;
-import io.processhub.internal.transaction.ChildState;
+import io.processhub.internal.transaction.ReactiveTransactions;
+import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.runtime.NotStoredException;
 
@@ -70,7 +71,7 @@ public final class MessageSender {
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "send");
         MessageStore store = this.delivery.requireDatabase().messages();
-        ChildState child = UnitOfWork.currentChild();
+        StateBinding child = UnitOfWork.currentChild();
         // A row distinguishes the starts of a child, so that a stop deletes only the
         // timers of its own start.
         StateRow row = (child != null) ? child.row() : null;

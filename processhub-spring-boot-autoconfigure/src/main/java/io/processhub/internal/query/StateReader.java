@@ -6,21 +6,21 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
 import io.processhub.ProcessHubException;
 import io.processhub.StoredEntities;
+import io.processhub.internal.handover.HandoverType;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.state.HandoverType;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.EntityCatalog.Listed;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.store.HubStores;
+import io.processhub.internal.store.StateQueries;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ import org.springframework.core.ResolvableType;
  */
 public final class StateReader {
 
-    private final StateStore store;
+    private final HubStores store;
 
     private final ChildTypes types;
 
@@ -47,14 +47,13 @@ public final class StateReader {
      * Return the stores that may hold a type. Only a member with its class knows whether
      * it is durable.
      */
-    List<StateStore> storesOf(String type) {
-        return (this.types.beanType(type) != null) ? List.of(this.store.forType(type))
-                : Stream.of(this.store, this.store.nonDurable()).distinct().toList();
+    List<StateQueries> storesOf(String type) {
+        return (this.types.beanType(type) != null) ? List.of(this.store.forType(type)) : this.store.all();
     }
 
     /** Return what is stored for an entity, or {@code null} if nothing is. */
     public @Nullable Listed find(ChildKey key) {
-        for (StateStore source : storesOf(EntityKeys.type(key))) {
+        for (StateQueries source : storesOf(EntityKeys.type(key))) {
             EntityCatalog catalog = source.catalog();
             Listed found = guarded(() -> (catalog != null) ? Optional.ofNullable(catalog.find(key))
                     : Optional.ofNullable(source.peek(key)).map((stored) -> Listed.of(key, stored.bytes())))
@@ -80,7 +79,7 @@ public final class StateReader {
         EntityCatalog.Range range = new EntityCatalog.Range(ChildKey.of(base + prefix).value(),
                 ChildKey.of(base + Objects.toString(after, "")).value(), limit + 1);
         List<Listed> found = new ArrayList<>();
-        for (StateStore source : storesOf(type)) {
+        for (StateQueries source : storesOf(type)) {
             EntityCatalog catalog = source.catalog();
             if (catalog == null) {
                 throw new ProcessHubException("The entities of type '" + type

@@ -20,19 +20,17 @@ import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StateStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a child's checkpoints under one claim, even across restarts of the child. Only
- * the latest unwritten checkpoint is retained, and a background thread runs until it is
- * written. A synchronous write needs no background thread unless it has to be retried.
- * This class is thread-safe.
+ * Writes a child's state under one claim, even across restarts of the child, and retries
+ * the writes that fail. Only the latest unwritten checkpoint is retained, and a
+ * background thread runs until it is written. A synchronous write needs no background
+ * thread unless it has to be retried. This class is thread-safe.
  */
 public final class CheckpointWriter {
-
-    /** The delay before a failed write is retried. */
-    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     private final StateClaim claim;
 
@@ -61,10 +59,9 @@ public final class CheckpointWriter {
     private boolean writing;
 
     /**
-     * Whether the last write failed or timed out, in which case the store may still apply
-     * it.
+     * The number of consecutive failed writes. The store may still apply them.
      */
-    private boolean uncertain;
+    private volatile int failures;
 
     private boolean refused;
 
@@ -108,6 +105,14 @@ public final class CheckpointWriter {
         this.permit = new WritePermit(checkpoints.permits());
     }
 
+    /**
+     * The first retry is immediate, because the failure may have been caused by another
+     * child in the batch.
+     */
+    static Duration retryDelay(int failures) {
+        return Duration.ofMillis((failures > 1) ? 200 : 0);
+    }
+
     StateClaim claim() {
         return this.claim;
     }
@@ -121,7 +126,7 @@ public final class CheckpointWriter {
      * or {@code null} if there is none; it may have been written since the state was
      * loaded
      */
-    public synchronized byte @Nullable [] begin(long version, BooleanSupplier allowed, LongConsumer whenRefused) {
+    synchronized byte @Nullable [] begin(long version, BooleanSupplier allowed, LongConsumer whenRefused) {
         this.allowed = allowed;
         this.onSuperseded = whenRefused;
         this.version = Math.max(this.version, version);
@@ -135,7 +140,7 @@ public final class CheckpointWriter {
      * remains from before a restart keeps its lineage if the child continues from its
      * checkpoint.
      */
-    public synchronized void opened(StateCopy entry) {
+    synchronized void opened(StateCopy entry) {
         if (this.newest == null && this.writtenVersion <= entry.version()) {
             this.lineage = entry.lineage();
             this.written = entry.bytes();
@@ -144,7 +149,7 @@ public final class CheckpointWriter {
     }
 
     /** Mark all further writes as the deletion of the entity. */
-    public synchronized void deleting() {
+    synchronized void deleting() {
         this.lineage = this.lineage.deleted(this.store.newLineage(false).origin());
     }
 
@@ -168,7 +173,7 @@ public final class CheckpointWriter {
      * Compare the store with what this writer last read or wrote. Fence the child if its
      * state has been replaced, and write the state again if the store has lost it.
      */
-    public CompletionStage<?> verify() {
+    CompletionStage<?> verify() {
         byte[] known;
         long knownVersion;
         StateClaim writer;
@@ -213,7 +218,7 @@ public final class CheckpointWriter {
     }
 
     /** Commit other rows with the state that is queued next, under the same lock. */
-    public synchronized void attach(Attachments attachments) {
+    synchronized void attach(Attachments attachments) {
         if (!attachments.isEmpty()) {
             this.attached.add(attachments);
         }
@@ -223,12 +228,12 @@ public final class CheckpointWriter {
      * Return the version for a write in the application's transaction. No other write may
      * be queued until that ends.
      */
-    public synchronized long reserveVersion() {
+    synchronized long reserveVersion() {
         return ++this.version;
     }
 
     /** Record that the application's transaction has committed a write. */
-    public synchronized void committed(long reserved, byte[] state) {
+    synchronized void committed(long reserved, byte[] state) {
         this.written = state;
         this.writtenVersion = reserved;
         this.checkpoints.taken();
@@ -236,7 +241,7 @@ public final class CheckpointWriter {
     }
 
     /** Queue a checkpoint, replacing any that has not been written yet. */
-    public synchronized void put(byte[] state) {
+    synchronized void put(byte[] state) {
         this.newest = state;
         this.sequence++;
         this.checkpoints.taken();
@@ -249,7 +254,7 @@ public final class CheckpointWriter {
      * @param inline whether the caller can send the write, which saves a thread
      * @return whether the caller has to call {@link #sendInline()}
      */
-    public synchronized boolean putForConfirmation(byte[] state, boolean inline) {
+    synchronized boolean putForConfirmation(byte[] state, boolean inline) {
         this.required = this.sequence + 1;
         if (inline && putIfIdle(state)) {
             return true;
@@ -262,18 +267,18 @@ public final class CheckpointWriter {
      * Send the queued state without waiting for the response. The caller must not hold
      * this object's lock.
      */
-    public void sendInline() {
+    void sendInline() {
         if (shouldContinue()) {
             send().whenComplete((_, _) -> sent());
         }
     }
 
     /** Return the sequence number of the latest state that must be confirmed. */
-    public synchronized long required() {
+    synchronized long required() {
         return this.required;
     }
 
-    public synchronized boolean hasUnconfirmed() {
+    synchronized boolean hasUnconfirmed() {
         return this.confirmed < this.required;
     }
 
@@ -282,15 +287,18 @@ public final class CheckpointWriter {
      * end the wait, because that would turn an orderly stop into a failed write.
      * @return why they are not confirmed, or null if they are
      */
-    public @Nullable String awaitConfirmation(long awaited, Duration timeout) {
+    @Nullable String awaitConfirmation(long awaited, Duration timeout) {
+        await(() -> this.confirmed >= awaited, timeout, false);
+        return (this.confirmed >= awaited) ? null : whyUnconfirmed(awaited, timeout);
+    }
+
+    /** Wait until a condition holds or the writer is idle. An interrupt stays pending. */
+    private void await(BooleanSupplier done, Duration timeout, boolean interruptible) {
         long end = System.nanoTime() + timeout.toNanos();
         boolean interrupted = false;
         this.permit.beginUrgent();
-        while (this.confirmed < awaited && System.nanoTime() - end < 0) {
-            CompletableFuture<?> next = nextProgress(awaited);
-            if (next == null) {
-                break;
-            }
+        CompletableFuture<?> next;
+        while (!(interrupted && interruptible) && System.nanoTime() - end < 0 && (next = nextProgress(done)) != null) {
             try {
                 awaitResponse(next, Duration.ofNanos(end - System.nanoTime()));
             }
@@ -302,11 +310,10 @@ public final class CheckpointWriter {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        return (this.confirmed >= awaited) ? null : whyUnconfirmed(awaited, timeout);
     }
 
-    private synchronized @Nullable CompletableFuture<?> nextProgress(long awaited) {
-        if (this.confirmed >= awaited || !this.writing) {
+    private synchronized @Nullable CompletableFuture<?> nextProgress(BooleanSupplier done) {
+        if (done.getAsBoolean() || !this.writing) {
             return null;
         }
         this.progress = Objects.requireNonNullElseGet(this.progress, CompletableFuture::new);
@@ -314,7 +321,6 @@ public final class CheckpointWriter {
     }
 
     private void signalProgress() {
-        notifyAll();
         if (this.progress != null) {
             this.progress.complete(null);
             this.progress = null;
@@ -338,9 +344,11 @@ public final class CheckpointWriter {
     }
 
     /** Wait until every queued state is written; return whether it is. */
-    public synchronized boolean awaitWritten(Duration timeout) {
-        awaitUninterruptibly(() -> !this.writing, timeout);
-        return this.newest == null && !this.refused;
+    public boolean awaitWritten(Duration timeout) {
+        await(() -> false, timeout, false);
+        synchronized (this) {
+            return this.newest == null && !this.refused;
+        }
     }
 
     private void startWriterIfNeeded() {
@@ -357,10 +365,10 @@ public final class CheckpointWriter {
     private void work() {
         boolean done = false;
         try {
-            pause();
+            Thread.sleep(retryDelay(this.failures));
             while (shouldContinue()) {
-                write();
-                pause();
+                this.permit.run(() -> send().toCompletableFuture().join());
+                Thread.sleep(retryDelay(this.failures));
             }
             done = true;
         }
@@ -379,18 +387,6 @@ public final class CheckpointWriter {
     private synchronized void stopWriting() {
         this.writing = false;
         signalProgress();
-    }
-
-    private void write() throws InterruptedException {
-        boolean permitted = this.permit.acquire();
-        try {
-            attempt();
-        }
-        finally {
-            if (permitted) {
-                this.permit.release();
-            }
-        }
     }
 
     private boolean shouldContinue() {
@@ -420,16 +416,6 @@ public final class CheckpointWriter {
         return due;
     }
 
-    /** Write the latest checkpoint and wait for the response. */
-    private void attempt() throws InterruptedException {
-        try {
-            send().toCompletableFuture().get();
-        }
-        catch (ExecutionException ex) {
-            throw new IllegalStateException(ex.getCause());
-        }
-    }
-
     private CompletionStage<?> send() {
         Attempt attempt;
         StateClaim writer;
@@ -450,26 +436,24 @@ public final class CheckpointWriter {
             if (failure != null) {
                 this.checkpoints.failed(this.claim, failure);
             }
-            onResponse(stamp, attempt.version(), attempt.state(), attempt.confirms());
+            if (settle(stamp, attempt.version(), attempt.state(), attempt.confirms()) && stamp != null) {
+                this.checkpoints.refused();
+                this.onSuperseded.accept(stamp.epoch());
+            }
             return attempt;
         });
     }
 
     private CompletionStage<StateStore.Stamp> submit(StateClaim writer, Attempt attempt) {
         try {
-            return (attempt.confirms() > 0 || !attempt.attachments().isEmpty())
-                    ? this.store.confirm(writer, attempt.version(), attempt.state(), attempt.attachments())
+            if (this.store instanceof StateRow row) {
+                return row.commit(writer, attempt.version(), attempt.state(), attempt.attachments());
+            }
+            return (attempt.confirms() > 0) ? this.store.confirm(writer, attempt.version(), attempt.state())
                     : this.store.save(writer, attempt.version(), attempt.state());
         }
         catch (RuntimeException ex) {
             return CompletableFuture.failedFuture(ex);
-        }
-    }
-
-    private void onResponse(StateStore.@Nullable Stamp stamp, long attempt, byte[] state, long confirms) {
-        if (settle(stamp, attempt, state, confirms) && stamp != null) {
-            this.checkpoints.refused();
-            this.onSuperseded.accept(stamp.epoch());
         }
     }
 
@@ -478,11 +462,11 @@ public final class CheckpointWriter {
      * another claim owns the state.
      */
     private synchronized boolean settle(StateStore.@Nullable Stamp stamp, long attempt, byte[] state, long confirms) {
+        this.failures = (stamp == null) ? this.failures + 1 : 0;
         if (stamp == null) {
-            this.uncertain = true;
+            return false;
         }
-        else if (stamp.epoch() == this.claim.epoch() && stamp.version() == attempt) {
-            this.uncertain = false;
+        if (stamp.epoch() == this.claim.epoch() && stamp.version() == attempt) {
             this.inDoubt = null;
             this.written = state;
             this.writtenVersion = attempt;
@@ -501,28 +485,25 @@ public final class CheckpointWriter {
         return this.refused;
     }
 
-    private synchronized void pause() throws InterruptedException {
-        await(() -> !this.uncertain || this.closed, RETRY_DELAY);
-    }
-
     /**
      * Write a state and wait for the result.
      * @return whether the state was written before the timeout
      * @throws InterruptedException if the thread is interrupted
      */
     public boolean putAndAwait(byte[] state, Duration longest) throws InterruptedException {
-        long begin = System.nanoTime();
-        if (this.allowed.getAsBoolean() && putIfIdle(state)) {
-            // A synchronous write needs no background thread unless it has to be retried.
-            awaitResponse(send().handle((done, failure) -> {
-                sent();
-                return true;
-            }), longest);
+        if (putIfIdle(state)) {
+            sendInline();
         }
         else {
             put(state);
         }
-        return awaitWritten(state, longest.minusNanos(System.nanoTime() - begin));
+        await(() -> this.written == state, longest, true);
+        synchronized (this) {
+            if (this.written != state && Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            return this.written == state;
+        }
     }
 
     /**
@@ -540,7 +521,7 @@ public final class CheckpointWriter {
     }
 
     private synchronized boolean putIfIdle(byte[] state) {
-        if (this.writing || this.refused || this.closed || this.uncertain) {
+        if (this.writing || this.refused || this.closed || this.failures > 0) {
             return false;
         }
         this.newest = state;
@@ -559,66 +540,27 @@ public final class CheckpointWriter {
         }
     }
 
-    private synchronized boolean awaitWritten(byte[] state, Duration longest) throws InterruptedException {
-        awaitUrgently(() -> this.written == state || !this.writing, longest);
-        return this.written == state;
-    }
-
     /**
      * Wait for pending writes, and then stop writing. An interrupt does not end the wait,
      * because the last checkpoint would be lost.
      * @return whether no unwritten checkpoint remains
      */
-    public synchronized boolean flush(Duration longest) {
-        awaitUninterruptibly(() -> !this.writing, longest);
-        this.closed = true;
-        notifyAll();
-        return this.newest == null;
-    }
-
-    private void awaitUninterruptibly(BooleanSupplier condition, Duration longest) {
-        long end = System.nanoTime() + longest.toNanos();
-        boolean interrupted = false;
-        while (!condition.getAsBoolean() && System.nanoTime() - end < 0) {
-            try {
-                awaitUrgently(condition, Duration.ofNanos(end - System.nanoTime()));
-            }
-            catch (InterruptedException ex) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void awaitUrgently(BooleanSupplier condition, Duration longest) throws InterruptedException {
-        this.permit.beginUrgent();
-        try {
-            await(condition, longest);
-        }
-        finally {
-            this.permit.endUrgent();
-        }
-    }
-
-    private void await(BooleanSupplier condition, Duration longest) throws InterruptedException {
-        long end = System.nanoTime() + longest.toNanos();
-        long left = longest.toNanos();
-        while (!condition.getAsBoolean() && left > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, left);
-            left = end - System.nanoTime();
+    boolean flush(Duration longest) {
+        awaitWritten(longest);
+        synchronized (this) {
+            this.closed = true;
+            return this.newest == null;
         }
     }
 
     /** Return whether a write with attachments is outstanding. */
-    public synchronized boolean hasAttachments() {
+    synchronized boolean hasAttachments() {
         return this.inDoubt != null || !this.attached.isEmpty();
     }
 
     /** Return whether all checkpoints are stored and no write is in flight. */
     synchronized boolean isClean() {
-        return this.newest == null && !this.writing && !this.uncertain;
+        return this.newest == null && !this.writing && this.failures == 0;
     }
 
     /** Record the {@link System#nanoTime()} at which the incarnation ended. */

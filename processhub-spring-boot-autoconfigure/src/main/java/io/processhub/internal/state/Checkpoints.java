@@ -1,7 +1,9 @@
 package io.processhub.internal.state;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -12,6 +14,7 @@ import io.processhub.ChildKey;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateStore;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +66,7 @@ public final class Checkpoints {
 
     private final Consumer<StateLostEvent> losses;
 
-    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
+    private final Set<List<String>> warnings = ConcurrentHashMap.newKeySet();
 
     private volatile Consumer<ChildKey> writeListener = (_) -> {
     };
@@ -93,10 +96,11 @@ public final class Checkpoints {
 
     /** Store an error of a durable entity for operators. Never blocks. */
     public void recordError(ChildKey key, String error) {
-        this.lastErrors.record(store(), key, entities().clock().instant() + " " + error);
+        this.lastErrors.record(Objects.requireNonNull(store().database()), key,
+                entities().clock().instant() + " " + error);
     }
 
-    public StateStore store() {
+    public HubStores store() {
         return this.settings.store();
     }
 
@@ -185,9 +189,11 @@ public final class Checkpoints {
         }
     }
 
-    /** Return the subjects of the warnings that are logged only once. */
-    public Set<String> warnings() {
-        return this.warnings;
+    /** Log a warning about a child, unless it has been logged for the same subject. */
+    public void warnOnce(String subject, String format, ChildKey key) {
+        if (this.warnings.add(List.of(subject, format))) {
+            log.warn(format + " This is logged once for {}.", key, subject);
+        }
     }
 
     void taken() {

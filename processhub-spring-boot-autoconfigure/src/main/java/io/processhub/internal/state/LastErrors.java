@@ -2,14 +2,13 @@ package io.processhub.internal.state;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.CoalescingTasks;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.store.TransactionalStore;
 import org.slf4j.Logger;
 
 /**
@@ -24,21 +23,21 @@ final class LastErrors {
 
     private final Map<ChildKey, String> pending = new ConcurrentHashMap<>();
 
-    private final CoalescingTasks<StateStore> writer = new CoalescingTasks<>("processhub-errors", this::write,
+    private final CoalescingTasks<TransactionalStore> writer = new CoalescingTasks<>("processhub-errors", this::write,
             (_, failure) -> log.debug("Failed to store the last error of an entity.", failure));
 
-    void record(StateStore store, ChildKey key, String error) {
+    void record(TransactionalStore store, ChildKey key, String error) {
         if (this.pending.size() < MAX_PER_SECOND) {
             this.pending.put(key, error);
         }
         this.writer.request(store);
     }
 
-    private void write(StateStore store) {
+    private void write(TransactionalStore store) {
         LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
         Map.copyOf(this.pending).forEach((key, error) -> {
             this.pending.remove(key, error);
-            Objects.requireNonNull(store.catalog()).recordError(key, error);
+            store.catalog().recordError(key, error);
         });
     }
 

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -78,25 +77,21 @@ public final class StateJournal {
 
     private LongSupplier writeTime = () -> 0;
 
-    private final BooleanSupplier compact;
-
     private List<MessageChange> messages = List.of();
 
     /** Create a journal for a store that keeps idempotency keys within the state. */
     public StateJournal(byte @Nullable [] stored) {
-        this(stored, null, () -> false);
+        this(stored, null);
     }
 
     /**
      * Create a journal.
      * @param keyRetention how long the table of idempotency keys retains one, or
      * {@code null} if there is no table
-     * @param compact whether the keys may be left out of the written state
      */
-    public StateJournal(byte @Nullable [] stored, @Nullable Duration keyRetention, BooleanSupplier compact) {
+    public StateJournal(byte @Nullable [] stored, @Nullable Duration keyRetention) {
         this.envelope = StateEnvelope.decode(stored);
         this.receipts = new Receipts(this.envelope, keyRetention);
-        this.compact = compact;
         this.baseline = state();
     }
 
@@ -105,7 +100,7 @@ public final class StateJournal {
      *
      * @param receipt what to store for the call, without a reply
      * @param retry whether the hub has sent the call before
-     * @param transactional whether a {@link CallTransaction} stores the key
+     * @param transactional whether a call's transaction stores the key
      */
     public record KeyedCall(UUID hash, Receipt receipt, boolean retry, boolean transactional) {
     }
@@ -218,15 +213,15 @@ public final class StateJournal {
         stage();
     }
 
-    /** Stage what a {@link CallTransaction} commits. */
-    public void apply(CallTransaction.Changes committed) {
+    /** Stage what a call's transaction commits. */
+    public void apply(Changes committed) {
         if (committed.state() != null) {
             setState(committed.state().value());
         }
         if (committed.alarm() != null) {
             setAlarm(committed.alarm().value());
         }
-        CallTransaction.KeyChange key = committed.key();
+        Changes.KeyChange key = committed.key();
         if (key != null && key.removed()) {
             this.receipts.remove(key.id(), key.receipt());
         }
@@ -234,21 +229,24 @@ public final class StateJournal {
             this.receipts.put(key.id(), key.receipt());
         }
         this.messages = Stream.concat(this.messages.stream(), committed.messages().stream()).toList();
+        if (committed.deleted()) {
+            delete();
+        }
         stage();
     }
 
     /**
      * Return the write for changes that may still be rolled back, without applying them.
      */
-    public Write preview(CallTransaction.Changes tentative) {
-        StateJournal copy = new StateJournal(content(), null, this.compact);
+    public Write preview(Changes tentative) {
+        StateJournal copy = new StateJournal(content());
         copy.receipts = this.receipts.copy(copy.envelope);
         copy.apply(tentative);
         return new Write(copy.encode(), copy.takeAttachments());
     }
 
     /** Apply changes whose {@link #preview} has been committed. */
-    public void applyWritten(CallTransaction.Changes committed) {
+    public void applyWritten(Changes committed) {
         apply(committed);
         takeAttachments();
         this.staged = false;
@@ -287,7 +285,7 @@ public final class StateJournal {
 
     /** Return whether idempotency keys would be lost if the entry were removed. */
     public boolean holdsKeys() {
-        return !this.compact.getAsBoolean() && !this.envelope.receipts().isEmpty();
+        return !this.receipts.hasTable() && !this.envelope.receipts().isEmpty();
     }
 
     private void setState(byte @Nullable [] state) {
@@ -369,7 +367,7 @@ public final class StateJournal {
     }
 
     private byte[] content() {
-        return (this.compact.getAsBoolean() ? StateEnvelope.of(state(), alarm()) : this.envelope).encode();
+        return (this.receipts.hasTable() ? StateEnvelope.of(state(), alarm()) : this.envelope).encode();
     }
 
     /**
@@ -397,7 +395,7 @@ public final class StateJournal {
             return new Admission.Replay(receipt.reply());
         }
         if (receipt != null
-                || call.retry() && !this.compact.getAsBoolean() && this.envelope.mayHaveEvicted(begun.sentAt())) {
+                || call.retry() && !this.receipts.hasTable() && this.envelope.mayHaveEvicted(begun.sentAt())) {
             return new Admission.Unknown();
         }
         if (!call.transactional()) {

@@ -1,6 +1,7 @@
 package io.processhub.internal.state;
 
 import io.processhub.StateSerializer;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateStore;
 
 /**
@@ -13,7 +14,7 @@ import io.processhub.internal.store.StateStore;
  * @param entities the settings for entities, alarms and confirmed writes
  * @param messages the limits of stored messages
  */
-public record StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover,
+public record StateSettings(HubStores store, StateSerializer serializer, int maxStateSize, HandoverSettings handover,
         EntitySettings entities, MessageSettings messages) {
 
     /** The default for {@code maxStateSize}: 1 MB. */
@@ -28,7 +29,7 @@ public record StateSettings(StateStore store, StateSerializer serializer, int ma
     }
 
     public StateSettings(StateStore store, StateSerializer serializer, int maxStateSize, HandoverSettings handover) {
-        this(store, serializer, maxStateSize, handover, EntitySettings.DEFAULT, MessageSettings.DEFAULT);
+        this(new HubStores(store), serializer, maxStateSize, handover, EntitySettings.DEFAULT, MessageSettings.DEFAULT);
     }
 
 }

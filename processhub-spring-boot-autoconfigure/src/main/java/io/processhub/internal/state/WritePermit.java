@@ -30,11 +30,23 @@ final class WritePermit {
         this.permits = permits;
     }
 
+    void run(Runnable write) {
+        boolean permitted = acquire();
+        try {
+            write.run();
+        }
+        finally {
+            if (permitted) {
+                this.permits.release();
+            }
+        }
+    }
+
     /**
      * Wait for a permit, unless the write is or becomes urgent.
      * @return whether a permit was acquired and must be released
      */
-    boolean acquire() {
+    private boolean acquire() {
         if (!queues()) {
             return false;
         }
@@ -62,10 +74,6 @@ final class WritePermit {
         this.queued = null;
         Thread.interrupted();
         return permitted;
-    }
-
-    void release() {
-        this.permits.release();
     }
 
     /** Let writes bypass the permits until {@link #endUrgent()} is called. */

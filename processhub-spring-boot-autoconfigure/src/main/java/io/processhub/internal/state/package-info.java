@@ -1,6 +1,7 @@
 /**
- * Persists the state of children. Checkpoints are written in the background, and only the
- * latest pending checkpoint of each child is written. Start with {@link Checkpoints}.
+ * Loads the state of a running child, and writes its changes. Checkpoints are written in
+ * the background, and only the latest pending checkpoint of each child is written. Start
+ * with {@link ChildState}.
  *
  * <p>
  * <b>Design decisions</b>

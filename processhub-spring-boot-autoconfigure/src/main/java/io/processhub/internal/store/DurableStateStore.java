@@ -1,6 +1,5 @@
 package io.processhub.internal.store;
 
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -22,38 +21,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state store of a hub with durable storage. It keeps a state in the Hazelcast map,
- * and also commits confirmed writes to {@link DurableStates}. For a state that is kept in
- * one of the {@link StateRows} instead, {@link #forChild} returns another store.
+ * and also commits confirmed writes to {@link DurableStates}. Entities and children with
+ * a {@link io.processhub.State} get a {@link StateRow} instead, because the map cannot
+ * take part in a database transaction.
  */
-public final class DurableStateStore implements StateStore {
+public final class DurableStateStore implements StateStore, StateQueries {
 
-    private final StateStore memory;
-
-    private final StateStore nonDurable;
+    private final ReplicatedStateStore memory;
 
     private final @Nullable StateRows rows;
 
-    private final Predicate<String> durable;
-
-    private final DurableWriteQueue<StateCommand.Save, StoredState> commitQueue;
+    private final StateQueue<StateCommand.Save, StoredState> commitQueue;
 
     private final WriteMonitor monitor;
 
     /**
      * Create a store.
      * @param memory the store that is backed by the Hazelcast map
-     * @param nonDurable the store for types that are not durable; it is never persisted
      * @param rows {@code null} if the hub has custom stores and no durable entity types
-     * @param durable tests whether a child type is durable
      */
-    public DurableStateStore(StateStore memory, StateStore nonDurable, DurableStates states, @Nullable StateRows rows,
-            Predicate<String> durable, WriteMonitor monitor) {
+    public DurableStateStore(ReplicatedStateStore memory, DurableStates states, @Nullable StateRows rows,
+            WriteMonitor monitor) {
         this.monitor = monitor;
         this.memory = memory;
-        this.nonDurable = nonDurable;
         this.rows = rows;
-        this.durable = durable;
-        this.commitQueue = new DurableWriteQueue<>((batch) -> {
+        this.commitQueue = StateQueue.blocking((batch) -> {
             Map<ChildKey, StoredState> written = new HashMap<>();
             batch.forEach((save) -> written.put(save.key(), save.state()));
             states.save(written);
@@ -61,29 +53,30 @@ public final class DurableStateStore implements StateStore {
         });
     }
 
-    @Override
-    public StateStore forType(String type) {
-        return this.durable.test(type) ? this : this.nonDurable;
-    }
-
-    @Override
-    public StateStore forChild(ChildKey key, boolean owned) {
-        if (ChildTraits.of(key).stateOutlivesRecord()) {
-            return new RowStateStore(rows(), key, key, owned, null);
+    CompletionStage<HubStores.Opened> openMapOrRow(StateClaim claim, boolean transactional) {
+        if (ChildTraits.of(claim.key()).stateOutlivesRecord()) {
+            return HubStores.Opened.in(new StateRow(rows(), claim.key(), claim.key(), transactional, null), claim);
         }
-        return (database() != null) ? new RelocatingStateStore(this, rows(), owned) : this;
+        return open(claim).thenCompose((entry) -> {
+            byte[] content = (transactional && database() != null && rows().supportsTransactions())
+                    ? StateRow.pointer(claim.startId(), entry.bytes()) : entry.bytes();
+            if (entry.epoch() != claim.epoch() || entry.startId() != claim.startId() || content == null
+                    || !StateRow.isPointer(content)) {
+                return CompletableFuture.completedFuture(new HubStores.Opened(this, entry));
+            }
+            // Confirm an existing pointer too, because its writer may have crashed before
+            // the database had it.
+            return confirm(claim.with(entry.lineage()), entry.version() + 1, content).thenCompose((stamp) -> {
+                if (!stamp.equals(new Stamp(claim.epoch(), entry.version() + 1))) {
+                    throw new IllegalStateException("Another instance changed the state while it was being opened");
+                }
+                return HubStores.Opened.in(StateRow.follow(rows(), claim.key(), content, transactional), claim);
+            });
+        });
     }
 
-    @Override
-    public @Nullable TransactionalStore database() {
+    @Nullable TransactionalStore database() {
         return (this.rows != null) ? this.rows.database() : null;
-    }
-
-    @Override
-    public void protocolChanged(int protocol) {
-        if (this.rows != null) {
-            this.rows.protocolChanged(protocol);
-        }
     }
 
     @Override
@@ -99,16 +92,6 @@ public final class DurableStateStore implements StateStore {
     @Override
     public CompletionStage<@Nullable StateCopy> check(StateClaim claim) {
         return this.memory.check(claim);
-    }
-
-    @Override
-    public Runnable onPartitionLost(Runnable listener) {
-        return this.nonDurable.onPartitionLost(listener);
-    }
-
-    @Override
-    public void purgeDeletions(Instant before) {
-        this.nonDurable.purgeDeletions(before);
     }
 
     @Override
@@ -133,9 +116,11 @@ public final class DurableStateStore implements StateStore {
             return rows().peek(key);
         }
         StoredState entry = this.memory.peek(key);
-        RowStateStore row = (entry != null && this.rows != null)
-                ? RelocatingStateStore.follow(this.rows, key, entry.bytes(), false) : null;
-        return (entry == null || row == null) ? entry : row.fromRow(entry.startId(),
+        if (entry == null || entry.bytes() == null || !StateRow.isPointer(entry.bytes())) {
+            return entry;
+        }
+        StateRow row = StateRow.follow(rows(), key, entry.bytes(), false);
+        return row.fromRow(entry.startId(),
                 Objects.requireNonNullElse(rows().peek(row.key()), new StoredState(0, 0, 0, null)));
     }
 
@@ -144,14 +129,13 @@ public final class DurableStateStore implements StateStore {
         return this.memory.delete(key, epoch);
     }
 
-    @Override
-    public CompletionStage<?> deleteStopped(StateClaim last) {
+    CompletionStage<?> deleteStopped(StateClaim last) {
         TransactionalStore database = database();
         CompletionStage<?> deleted = delete(last.key(), last.epoch());
         if (database == null || !database.isInstalled()) {
             return deleted;
         }
-        ChildKey key = RelocatingStateStore.rowKey(last.key(), last.startId());
+        ChildKey key = StateRow.rowKey(last.key(), last.startId());
         return deleted
             .thenCompose((_) -> rows()
                 .send(new StateRows.Request(last.key(), StateCommand.Forget.check(key), Attachments.NONE, false)))
@@ -167,10 +151,10 @@ public final class DurableStateStore implements StateStore {
     @Override
     public Map<ChildKey, StoredState> peekAll(Collection<ChildKey> keys) {
         if (this.rows == null || !(this.rows.entities() instanceof ConditionalEntityStore store)) {
-            return StateStore.super.peekAll(keys);
+            return StateQueries.super.peekAll(keys);
         }
         Predicate<ChildKey> inRow = (key) -> ChildTraits.of(key).stateOutlivesRecord();
-        Map<ChildKey, StoredState> found = StateStore.super.peekAll(keys.stream().filter(inRow.negate()).toList());
+        Map<ChildKey, StoredState> found = StateQueries.super.peekAll(keys.stream().filter(inRow.negate()).toList());
         store.read(keys.stream().filter(inRow).toList())
             .forEach((key, entry) -> found.compute(key, (_, _) -> StateRows.stateOf(entry)));
         return found;
@@ -183,17 +167,11 @@ public final class DurableStateStore implements StateStore {
     }
 
     @Override
-    public StateStore nonDurable() {
-        return this.nonDurable;
-    }
-
-    @Override
     public AlarmIndex openAlarmIndex() {
         return new DurableAlarmIndex(rows().entities());
     }
 
-    @Override
-    public WriteMonitor.Status durableWrites() {
+    WriteMonitor.Status writes() {
         return this.monitor.status();
     }
 

@@ -9,19 +9,27 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Batches state commands, which normally belong to one Hazelcast partition. One batch is
  * in flight at a time, and commands that arrive meanwhile form the next batch. A single
  * command is therefore sent immediately, and many moving children share one operation. A
- * batch whose response is lost delays the next one only for a limited time. This class is
- * thread-safe and never blocks.
+ * batch whose response is lost delays the next one only for a limited time.
+ * <p>
+ * Nothing is retried here. After a failure, the next commands of a child are alternately
+ * sent alone and batched with those of other failed children. A locked or unreadable row
+ * therefore fails other children only once. This class is thread-safe and never blocks.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the responses
@@ -40,13 +48,18 @@ public final class StateQueue<C extends StateQueue.Command, R> {
      */
     private static final int MAX_COMMANDS = 1000;
 
+    private static final int MAX_FAILED = 10_000;
+
     private final Duration batchTimeout;
 
     private final Function<List<C>, CompletionStage<Map<ChildKey, R>>> map;
 
-    private final Queue<Call<C, R>> waiting = new ArrayDeque<>();
+    /** The children whose last command failed, and whether the next one is sent alone. */
+    private final Map<ChildKey, Boolean> failed = new ConcurrentHashMap<>();
 
-    private boolean busy;
+    private final Lane regular = new Lane();
+
+    private final Lane suspects = new Lane();
 
     /**
      * Create an empty queue.
@@ -57,6 +70,14 @@ public final class StateQueue<C extends StateQueue.Command, R> {
     public StateQueue(Duration batchTimeout, Function<List<C>, CompletionStage<Map<ChildKey, R>>> map) {
         this.batchTimeout = batchTimeout;
         this.map = map;
+    }
+
+    /** Create a queue for a store that blocks until it has executed a batch. */
+    static <C extends Command, R> StateQueue<C, R> blocking(Function<List<C>, Map<ChildKey, R>> store) {
+        Executor threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
+                Threads.virtual("processhub-store"));
+        return new StateQueue<>(Duration.ofSeconds(1),
+                (batch) -> CompletableFuture.supplyAsync(() -> store.apply(batch), threads));
     }
 
     /** A request that can share a batch with the requests for other keys. */
@@ -80,59 +101,73 @@ public final class StateQueue<C extends StateQueue.Command, R> {
      */
     public CompletableFuture<@Nullable R> send(C command) {
         Call<C, R> call = new Call<>(command, new CompletableFuture<>());
-        synchronized (this.waiting) {
-            this.waiting.add(call);
-            if (this.busy) {
-                return call.answer();
-            }
-            this.busy = true;
-        }
-        sendNext();
+        Boolean alone = this.failed.remove(command.key());
+        ((alone == null) ? this.regular : alone ? new Lane() : this.suspects).add(call);
         return call.answer();
     }
 
-    private void sendNext() {
-        Map<ChildKey, Call<C, R>> batch = next();
-        if (!batch.isEmpty()) {
-            CompletableFuture<Void> turn = new CompletableFuture<>();
-            turn.completeOnTimeout(null, this.batchTimeout.toNanos(), TimeUnit.NANOSECONDS).thenRun(this::sendNext);
-            send(batch.values()).whenComplete((done, failure) -> turn.complete(null));
-        }
-    }
-
-    private Map<ChildKey, Call<C, R>> next() {
-        Map<ChildKey, Call<C, R>> batch = new LinkedHashMap<>();
-        int bytes = 0;
-        synchronized (this.waiting) {
-            Call<C, R> call = this.waiting.peek();
-            while (call != null && bytes < MAX_BATCH_BYTES && batch.size() < MAX_COMMANDS
-                    && !batch.containsKey(call.command().key())) {
-                batch.put(call.command().key(), this.waiting.remove());
-                bytes += call.command().size();
-                call = this.waiting.peek();
-            }
-            this.busy = !batch.isEmpty();
-        }
-        return batch;
-    }
-
-    /**
-     * Send a batch. If it fails, except by timeout, retry each command separately, so
-     * that one unreadable state does not affect the other children.
-     */
     private CompletionStage<?> send(Collection<Call<C, R>> calls) {
-        List<C> commands = calls.stream().map(Call::command).toList();
-        return this.map.apply(commands).whenComplete((states, failure) -> {
-            if (failure == null) {
-                calls.forEach((call) -> call.answer().complete(states.get(call.command().key())));
+        return this.map.apply(calls.stream().map(Call::command).toList()).whenComplete((states, failure) -> {
+            // Children that never write again would otherwise stay in the map.
+            if (this.failed.size() >= MAX_FAILED) {
+                this.failed.clear();
             }
-            else if (calls.size() > 1 && !(failure instanceof TimeoutException)) {
-                calls.forEach((call) -> send(List.of(call)));
-            }
-            else {
-                calls.forEach((call) -> call.answer().completeExceptionally(failure));
+            for (Call<C, R> call : calls) {
+                if (failure == null) {
+                    call.answer().complete(states.get(call.command().key()));
+                }
+                else {
+                    this.failed.put(call.command().key(), calls.size() > 1 && !(failure instanceof TimeoutException));
+                    call.answer().completeExceptionally(failure);
+                }
             }
         });
+    }
+
+    /** A sequence of batches. */
+    private final class Lane {
+
+        private final Queue<Call<C, R>> waiting = new ArrayDeque<>();
+
+        private boolean busy;
+
+        void add(Call<C, R> call) {
+            synchronized (this.waiting) {
+                this.waiting.add(call);
+                if (this.busy) {
+                    return;
+                }
+                this.busy = true;
+            }
+            sendNext();
+        }
+
+        private void sendNext() {
+            Map<ChildKey, Call<C, R>> batch = next();
+            if (!batch.isEmpty()) {
+                CompletableFuture<Void> turn = new CompletableFuture<>();
+                turn.completeOnTimeout(null, StateQueue.this.batchTimeout.toNanos(), TimeUnit.NANOSECONDS)
+                    .thenRun(this::sendNext);
+                send(batch.values()).whenComplete((done, failure) -> turn.complete(null));
+            }
+        }
+
+        private Map<ChildKey, Call<C, R>> next() {
+            Map<ChildKey, Call<C, R>> batch = new LinkedHashMap<>();
+            int bytes = 0;
+            synchronized (this.waiting) {
+                Call<C, R> call = this.waiting.peek();
+                while (call != null && bytes < MAX_BATCH_BYTES && batch.size() < MAX_COMMANDS
+                        && !batch.containsKey(call.command().key())) {
+                    batch.put(call.command().key(), this.waiting.remove());
+                    bytes += call.command().size();
+                    call = this.waiting.peek();
+                }
+                this.busy = !batch.isEmpty();
+            }
+            return batch;
+        }
+
     }
 
 }

@@ -1,7 +1,6 @@
 package io.processhub.internal.store;
 
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +16,6 @@ import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.protocol.Message;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
@@ -36,25 +34,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateRows {
 
-    /** How long a member of an earlier version may still return after it has left. */
-    private static final long UPGRADE_GRACE = Duration.ofMinutes(10).toNanos();
-
     private final EntityStore entities;
 
     private final @Nullable TransactionalStore database;
 
     private final InstantSource clock;
 
-    private final DurableWriteQueue<Request, StoredState> queue;
+    private final StateQueue<Request, StoredState> queue;
 
-    private final DurableWriteQueue<Lookup, Receipt> lookups = new DurableWriteQueue<>(this::findKeys);
+    private final StateQueue<Lookup, Receipt> lookups = StateQueue.blocking(this::findKeys);
 
     /** Distinguishes this member from another one that holds the same epoch. */
     private final int writer = new SecureRandom().nextInt(Integer.MAX_VALUE);
-
-    private volatile boolean mixed;
-
-    private volatile long compactFrom = System.nanoTime();
 
     /**
      * A command for a row.
@@ -85,7 +76,7 @@ public final class StateRows {
         this.entities = entities;
         this.database = database;
         this.clock = clock;
-        this.queue = new DurableWriteQueue<>((batch) -> monitor.record(() -> update(batch)));
+        this.queue = StateQueue.blocking((batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
     }
 
     EntityStore entities() {
@@ -98,21 +89,6 @@ public final class StateRows {
 
     boolean supportsTransactions() {
         return this.database != null && this.database.isInstalled();
-    }
-
-    synchronized void protocolChanged(int protocol) {
-        if (this.mixed) {
-            this.compactFrom = System.nanoTime() + UPGRADE_GRACE;
-        }
-        this.mixed = protocol < Message.PROTOCOL;
-    }
-
-    /**
-     * Return whether no member needs the alarm and the idempotency keys within the
-     * content.
-     */
-    boolean isCompact() {
-        return supportsTransactions() && !this.mixed && System.nanoTime() - this.compactFrom >= 0;
     }
 
     CompletableFuture<@Nullable StoredState> send(Request request) {
@@ -257,20 +233,22 @@ public final class StateRows {
             return;
         }
         Map<ChildKey, Entry> rows = store.read(saves.stream().map(Request::key).toList());
-        List<Request> unwritten = new ArrayList<>();
-        for (Request request : saves) {
-            StoredState state = ((StateCommand.Save) request.command()).state();
-            StoredState row = stateOf(rows.get(request.key()));
-            results.compute(request.key(), (_, _) -> row);
-            if (saves.size() > 1 && row != null && row.epoch() == state.epoch() && row.version() < state.version()) {
-                unwritten.add(request);
+        saves.forEach((request) -> results.compute(request.key(), (key, _) -> stateOf(rows.get(key))));
+    }
+
+    /**
+     * Fail a batch in which one child's condition may have rolled back the write of
+     * another.
+     */
+    private static Map<ChildKey, StoredState> requireConclusive(List<Request> batch, Map<ChildKey, StoredState> rows) {
+        for (Request request : batch) {
+            StoredState row = rows.get(request.key());
+            if (batch.size() > 1 && row != null && request.command() instanceof StateCommand.Save save
+                    && save.state().isNewerThan(row)) {
+                throw new IllegalStateException("The write was rolled back together with that of another child");
             }
         }
-        // These writes were rolled back. Halving isolates one whose message caused that.
-        if (!unwritten.isEmpty()) {
-            save(store, unwritten.subList(0, unwritten.size() / 2), results);
-            save(store, unwritten.subList(unwritten.size() / 2, unwritten.size()), results);
-        }
+        return rows;
     }
 
     /**

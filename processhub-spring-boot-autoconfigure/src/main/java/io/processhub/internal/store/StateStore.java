@@ -1,14 +1,8 @@
 package io.processhub.internal.store;
 
-import java.time.Instant;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
-import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,30 +36,6 @@ public interface StateStore {
     }
 
     /**
-     * Return whether this member has lost all in-memory copies of the part of the store
-     * that holds a child.
-     */
-    default boolean hasLostPartitionOf(ChildKey key) {
-        return false;
-    }
-
-    /**
-     * Notify a listener whenever a part of the store that is not durable is lost.
-     * @return ends the subscription
-     */
-    default Runnable onPartitionLost(Runnable listener) {
-        return () -> {
-        };
-    }
-
-    /**
-     * Remove this member's records of entities that were deleted before a time. This
-     * method blocks.
-     */
-    default void purgeDeletions(Instant before) {
-    }
-
-    /**
      * Write a state, unless the stored state is at least as new.
      * @param version a version higher than any written under this claim
      * @return the current epoch and version, which match the request if the state was
@@ -79,91 +49,6 @@ public interface StateStore {
      */
     default CompletionStage<Stamp> confirm(StateClaim claim, long version, byte[] bytes) {
         return save(claim, version, bytes);
-    }
-
-    /**
-     * Confirm a state together with other rows. Only a store with a {@link #row()}
-     * retains those.
-     */
-    default CompletionStage<Stamp> confirm(StateClaim claim, long version, byte[] bytes, Attachments attachments) {
-        return confirm(claim, version, bytes);
-    }
-
-    /**
-     * Return the store for one instance of a child. Call this on the result of
-     * {@link #forType}.
-     * @param owned whether the child has a {@link io.processhub.State}
-     */
-    default StateStore forChild(ChildKey key, boolean owned) {
-        return this;
-    }
-
-    /**
-     * Return the row that the result of {@link #forChild} has opened, if it supports
-     * transactions.
-     */
-    default @Nullable StateRow row() {
-        return null;
-    }
-
-    /**
-     * Return the database of this store, or {@code null} if it cannot support
-     * transactions.
-     */
-    default @Nullable TransactionalStore database() {
-        return null;
-    }
-
-    /** Record the lowest protocol version of the current members. */
-    default void protocolChanged(int protocol) {
-    }
-
-    /** Delete everything that is stored for a stopped child. */
-    default CompletionStage<?> deleteStopped(StateClaim last) {
-        return delete(last.key(), last.epoch());
-    }
-
-    /**
-     * Read a state for display, without opening it for a claim. This method blocks.
-     * @return the state, or {@code null} if there is none
-     */
-    default @Nullable StoredState peek(ChildKey key) {
-        return null;
-    }
-
-    /** Read several states as {@link #peek} does. */
-    default Map<ChildKey, StoredState> peekAll(Collection<ChildKey> keys) {
-        Map<ChildKey, StoredState> found = new HashMap<>();
-        keys.forEach((key) -> found.compute(key, (_, _) -> peek(key)));
-        return found;
-    }
-
-    /**
-     * Return the catalog of this store's entities, or {@code null} if it cannot list
-     * them.
-     */
-    default @Nullable EntityCatalog catalog() {
-        return null;
-    }
-
-    /** Return the store for the types that are not durable. */
-    default StateStore nonDurable() {
-        return this;
-    }
-
-    /** Return the store for the children of a type. */
-    default StateStore forType(String type) {
-        return this;
-    }
-
-    /** Create an index of the entities' alarms, which the caller must close. */
-    default AlarmIndex openAlarmIndex() {
-        return (_) -> Collections.emptyIterator();
-    }
-
-    /** Return how this member's writes to durable storage are performing. */
-    default WriteMonitor.Status durableWrites() {
-        return WriteMonitor.Status.NONE;
     }
 
     /**

@@ -37,6 +37,7 @@ import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.entity.AlarmTimer;
 import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.entity.Passivation;
+import io.processhub.internal.handover.HandoverType;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.CallReplies;
@@ -58,11 +59,10 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.state.HandoverType;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.store.SingleStateStore;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.type.ArgsJson;
 import io.processhub.internal.type.ChildClient;
@@ -252,7 +252,7 @@ public final class StandaloneChildRunner {
                 0, 1, (state instanceof RawState raw) ? raw.json().getBytes(StandardCharsets.UTF_8)
                         : this.bytes.writeUnverified(this.key, state, this.stateType))
                 : null);
-        Checkpoints checkpoints = new Checkpoints(new StateSettings(this.states, serializer,
+        Checkpoints checkpoints = new Checkpoints(new StateSettings(new HubStores(this.states), serializer,
                 StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT,
                 new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout()), MessageSettings.DEFAULT));
         ChildTypes types = new OneType(bean, argsType(bean.type(), spec.args()), new ArgsJson(this.json));
@@ -260,7 +260,7 @@ public final class StandaloneChildRunner {
         }, (_) -> {
         }, (_) -> {
         }, new Roles(), new ShutdownFlag(), new ExecutionMonitor(ExecutionSettings.DEFAULT),
-                new ChildTimers(checkpoints.entities()), () -> true, (_) -> {
+                new ChildTimers(checkpoints.entities()), (_) -> {
                 });
         this.spec = spec.args(types.encode(spec));
         this.claim = new Claim(MEMBER, isEntity() ? 0 : 1, role, Claim.State.STARTING, 1, null);

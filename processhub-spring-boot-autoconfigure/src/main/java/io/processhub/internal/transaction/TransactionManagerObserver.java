@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -140,7 +139,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-            ChildState child = UnitOfWork.currentChild();
+            StateBinding child = UnitOfWork.currentChild();
             if (child == null) {
                 return;
             }
@@ -154,10 +153,10 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
                             failure);
                 }
             }
-            if (failure == null && !child.isPersisted() && TransactionParticipant.isTransactionActive()) {
-                TransactionParticipant.enlist(
-                        Objects.requireNonNullElseGet(UnitOfWork.current(), () -> UnitOfWork.begin(child, null)),
-                        transaction);
+            if (failure == null && TransactionParticipant.isTransactionActive()) {
+                UnitOfWork unit = UnitOfWork.current();
+                TransactionParticipant.enlist((unit != null) ? unit : UnitOfWork.begin(child, null), transaction,
+                        unit == null);
             }
         }
 

@@ -1,27 +1,16 @@
 package io.processhub.internal.transaction;
 
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 import io.processhub.ChildStateException;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.state.CallTransaction;
-import io.processhub.internal.state.StateJournal;
-import io.processhub.internal.store.ConditionalEntityStore;
-import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.TransactionalStore;
-import io.processhub.internal.store.TransactionalStore.Commit;
 import io.processhub.internal.store.TransactionalStore.SharedTransaction;
-import io.processhub.internal.type.ChildMethods;
-import org.aopalliance.intercept.MethodInterceptor;
-import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.aop.framework.Advised;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.dao.TransientDataAccessException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.CannotCreateTransactionException;
@@ -31,7 +20,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Makes a {@link UnitOfWork} take part in one Spring transaction. Used by that
+ * Reports the progress of one Spring transaction to a {@link UnitOfWork}. Used by that
  * transaction's thread.
  */
 public final class TransactionParticipant implements TransactionSynchronization {
@@ -42,15 +31,18 @@ public final class TransactionParticipant implements TransactionSynchronization 
      */
     public static final String OTHER_DATABASE = "it is not a JDBC or JPA transaction on the hub's database. Use a transaction manager whose DataSource has the same URL as the hub's, or make the change outside the transaction";
 
-    private static final MethodInterceptor ADVICE = TransactionParticipant::invoke;
-
     private static final ThreadLocal<@Nullable TransactionParticipant> INNERMOST = new ThreadLocal<>();
 
     private final @Nullable TransactionParticipant outer = INNERMOST.get();
 
     private final UnitOfWork unit;
 
-    private final ChildState child;
+    private final StateBinding child;
+
+    /** Whether the unit has begun with this transaction, and ends with it. */
+    private final boolean ownsUnit;
+
+    private final boolean readOnly = TransactionSynchronizationManager.isCurrentTransactionReadOnly();
 
     /**
      * The transaction, or {@code null} if its manager is not a bean and therefore is not
@@ -67,19 +59,16 @@ public final class TransactionParticipant implements TransactionSynchronization 
     /** Why the transaction must not commit. */
     private @Nullable RuntimeException veto;
 
-    private CallTransaction.@Nullable Changes changes;
-
-    private @Nullable Written written;
+    /** Receives the outcome, once the unit has written its changes. */
+    private @Nullable Consumer<Boolean> written;
 
     private boolean ended;
 
-    private record Written(ConfirmedWrites writes, ConditionalEntityStore.Replace row, byte[] bytes) {
-    }
-
-    private TransactionParticipant(UnitOfWork unit, @Nullable TransactionExecution execution) {
+    private TransactionParticipant(UnitOfWork unit, @Nullable TransactionExecution execution, boolean ownsUnit) {
         this.unit = unit;
         this.child = unit.child();
         this.execution = execution;
+        this.ownsUnit = ownsUnit;
     }
 
     public static boolean isTransactionActive() {
@@ -91,40 +80,49 @@ public final class TransactionParticipant implements TransactionSynchronization 
      * Join the current transaction, unless there is none or it has been joined. Never
      * throws, because the transaction would stay open.
      */
-    static void enlist(UnitOfWork unit, @Nullable TransactionExecution execution) {
+    static void enlist(UnitOfWork unit, @Nullable TransactionExecution execution, boolean ownsUnit) {
         if (!isTransactionActive() || TransactionSynchronizationManager.getSynchronizations()
             .stream()
             .anyMatch(TransactionParticipant.class::isInstance)) {
             return;
         }
-        TransactionParticipant participant = new TransactionParticipant(unit, execution);
-        String obstacle = null;
-        try {
-            UnitOfWork.requireCommitted();
-            // Leave the transaction of a child without a state alone unless it sends a
-            // message.
-            obstacle = unit.isFenced() ? participant.connect() : null;
-            if (execution != null) {
-                unit.flush();
-            }
+        TransactionParticipant participant = new TransactionParticipant(unit, execution, ownsUnit);
+        participant.vetoOnFailure(UnitOfWork::requireCommitted);
+        if (execution != null) {
+            participant.vetoOnFailure(unit::flush);
         }
-        catch (RuntimeException ex) {
-            participant.veto = ex;
+        unit.transaction().begin();
+        // Leave the transaction of a child without a state alone unless it sends a
+        // message.
+        if (unit.isFenced() || participant.readOnly) {
+            participant.vetoOnFailure(participant::connect);
         }
-        unit.transaction().begin(obstacle);
         TransactionSynchronizationManager.registerSynchronization(participant);
         INNERMOST.set(participant);
+    }
+
+    private void vetoOnFailure(Runnable step) {
+        try {
+            step.run();
+        }
+        catch (RuntimeException ex) {
+            this.veto = Objects.requireNonNullElse(this.veto, ex);
+        }
+    }
+
+    /** Return the participant of the current unit's scope. */
+    static TransactionParticipant innermost() {
+        return Objects.requireNonNull(INNERMOST.get());
     }
 
     /**
      * Find the transaction's connection, and return why it cannot include the child's
      * changes, if it cannot.
      */
-    private @Nullable String connect() {
+    private @Nullable String findConnection() {
         this.connected = true;
         TransactionalStore database = this.child.database();
-        String obstacle = TransactionSynchronizationManager.isCurrentTransactionReadOnly()
-                ? "that transaction is read-only" : this.child.transactionObstacle();
+        String obstacle = this.readOnly ? "that transaction is read-only" : this.child.transactionObstacle();
         if (obstacle != null || database == null) {
             return obstacle;
         }
@@ -143,16 +141,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
         return OTHER_DATABASE;
     }
 
-    /** Prepare the current transaction, if there is one, for a message. */
-    static void connectCurrent() {
-        TransactionParticipant participant = INNERMOST.get();
-        if (participant != null) {
-            participant.connectIfNeeded();
-        }
-    }
-
-    private void connectIfNeeded() {
-        String obstacle = this.connected ? null : connect();
+    /** Prepare the transaction for the hub's writes. */
+    void connect() {
+        String obstacle = this.connected ? null : findConnection();
         if (obstacle != null) {
             this.unit.transaction().restrict(obstacle);
         }
@@ -162,67 +153,23 @@ public final class TransactionParticipant implements TransactionSynchronization 
         return this.outer != null && (this.outer.resources.contains(bound) || this.outer.belongsToOuter(bound));
     }
 
-    /**
-     * Add an interceptor after all others, where it runs within the method's transaction.
-     */
-    static void advise(Object bean) {
-        if (AopProxyUtils.getSingletonTarget(bean) instanceof Advised inner) {
-            advise(inner);
-        }
-        else if (bean instanceof Advised proxy && !proxy.isFrozen()) {
-            proxy.addAdvice(ADVICE);
-        }
-    }
-
-    static boolean failedToBegin(Object bean, Throwable thrown) {
-        return thrown instanceof CannotCreateTransactionException && bean instanceof Advised proxy
-                && proxy.indexOf(ADVICE) >= 0;
-    }
-
-    private static @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
-        UnitOfWork unit = UnitOfWork.current();
-        if (unit == null || !unit.isCall() || !unit.enter()) {
-            return invocation.proceed();
-        }
-        TransactionParticipant own = INNERMOST.get();
-        try {
-            Object result = invocation.proceed();
-            if (own != null) {
-                own.returned(invocation.getMethod(), result);
-            }
-            return result;
-        }
-        catch (Throwable ex) {
-            if (own != null) {
-                own.rollBackOnly();
-            }
-            throw ex;
-        }
-        finally {
-            unit.leave();
-        }
-    }
-
-    private void returned(Method method, @Nullable Object result) {
-        if (!(result instanceof Future<?> future) || !future.isDone()) {
-            this.unit.returned(result, !ChildMethods.isAsync(method));
-        }
-        else if (future.state() == Future.State.SUCCESS) {
-            this.unit.returned(future.resultNow(), true);
-        }
-        else {
-            rollBackOnly();
-        }
+    static boolean failedToBegin(Throwable thrown) {
+        return thrown instanceof CannotCreateTransactionException;
     }
 
     /**
      * A call that throws changes nothing, even where Spring's rollback rules would
      * commit.
      */
-    private void rollBackOnly() {
+    void rollBackOnly() {
         if (this.execution != null && this.connected) {
             this.execution.setRollbackOnly();
+            this.unit.transaction().restrict("the method has thrown an exception within it");
         }
+    }
+
+    boolean isRollbackOnly() {
+        return this.execution != null && this.connected && this.execution.isRollbackOnly();
     }
 
     @Override
@@ -242,14 +189,12 @@ public final class TransactionParticipant implements TransactionSynchronization 
 
     @Override
     public void savepoint(Object savepoint) {
-        this.unit.flush();
-        this.unit.transaction().savepoint(savepoint);
+        this.unit.savepoint(savepoint);
     }
 
     @Override
     public void savepointRollback(Object savepoint) {
-        this.unit.transaction().rollBackTo(savepoint);
-        this.unit.rolledBack();
+        this.unit.rollBackTo(savepoint);
     }
 
     @Override
@@ -282,48 +227,15 @@ public final class TransactionParticipant implements TransactionSynchronization 
         }
         this.unit.flush();
         if (this.unit.transaction().messageCount() > 0) {
-            connectIfNeeded();
+            connect();
         }
-        CallTransaction.Changes prepared = this.unit.transaction().prepare(this.unit.continuesAfterCommit());
-        if (this.shared != null && !tryToWrite(this.shared, prepared)) {
-            String problem = "this instance has been replaced, or its message has been canceled";
-            if (this.child.isOwned()) {
-                this.child.abandon(problem);
-            }
-            throw new ChildStateException(this.child.key(), "the transaction was rolled back, because " + problem,
-                    null);
-        }
-        this.changes = prepared;
-    }
-
-    private boolean tryToWrite(SharedTransaction transaction, CallTransaction.Changes prepared) {
         try {
-            return write(transaction, prepared);
+            this.written = this.unit.writeIn(this.shared);
         }
         catch (TransientDataAccessException ex) {
             this.unit.writeFailed(ex);
             throw ex;
         }
-    }
-
-    private boolean write(SharedTransaction transaction, CallTransaction.Changes prepared) {
-        StateRow row = this.child.row();
-        if (row == null || !this.unit.hasState()) {
-            return prepared.isEmpty() || transaction.write(Commit.of(prepared.messages()));
-        }
-        if (!prepared.isEmpty()) {
-            this.unit.lock();
-        }
-        ConfirmedWrites writes = this.child.awaitWritable();
-        if (prepared.isEmpty()) {
-            return transaction.lock(row.key(), row.ownedUnder(this.child.epoch()));
-        }
-        StateJournal.Write content = writes.read((journal) -> journal.preview(prepared));
-        ConditionalEntityStore.Replace write = row.write(this.child.epoch(), writes.lane().reserveVersion(),
-                content.bytes());
-        boolean applied = transaction.write(new Commit(this.child.key(), write, content.attachments()));
-        this.written = applied ? new Written(writes, write, content.bytes()) : null;
-        return applied;
     }
 
     @Override
@@ -333,7 +245,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
 
     @Override
     public void afterCompletion(int status) {
-        if (status == STATUS_UNKNOWN && this.shared != null && this.changes == null) {
+        if (status == STATUS_UNKNOWN && this.shared != null && this.written == null) {
             this.unit.lostConnection();
         }
         try {
@@ -361,44 +273,24 @@ public final class TransactionParticipant implements TransactionSynchronization 
         INNERMOST.set(this.outer);
         try {
             if (committed) {
-                committed();
+                this.unit.transaction().scopeCommitted(this.readOnly);
             }
             else {
-                rolledBack();
+                this.unit.transaction().scopeRolledBack();
+                this.unit.rolledBack();
+            }
+            if (this.written != null) {
+                this.written.accept(committed);
+            }
+            else if (committed && this.ownsUnit) {
+                // The state was first used while the transaction was already completing.
+                this.unit.finish(null);
             }
         }
         finally {
-            if (!this.unit.isCall() && this.outer == null) {
+            if (this.ownsUnit) {
                 this.unit.end();
             }
-        }
-    }
-
-    private void committed() {
-        this.unit.transaction().committed();
-        CallTransaction.Changes stored = this.changes;
-        if (stored != null) {
-            if (this.written != null) {
-                this.written.writes().committed(stored, this.written.row().entry().version(), this.written.bytes());
-            }
-            this.unit.committed(stored);
-        }
-        else if (!this.unit.isCall() && this.outer == null) {
-            // The state was first used while the transaction was already completing.
-            this.unit.finish(null);
-        }
-    }
-
-    private void rolledBack() {
-        this.unit.transaction().rolledBack();
-        this.unit.rolledBack();
-        try {
-            if (this.written != null && !Objects.requireNonNull(this.child.database()).revoke(this.written.row())) {
-                this.child.abandon("its transaction failed during the commit, and may have been committed");
-            }
-        }
-        catch (RuntimeException ex) {
-            this.child.abandon("the outcome of its transaction is unknown: " + FailureText.withRoot(ex));
         }
     }
 

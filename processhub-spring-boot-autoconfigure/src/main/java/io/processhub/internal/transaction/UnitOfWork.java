@@ -1,33 +1,41 @@
 package io.processhub.internal.transaction;
 
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
+import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.ProcessHubException;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.state.CallTransaction;
-import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.state.Changes;
+import io.processhub.internal.state.ChildState;
 import io.processhub.internal.store.MessageChange;
-import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.transaction.CallTransaction.Committed;
+import io.processhub.internal.transaction.CallTransaction.Trigger;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 import org.springframework.core.NestedRuntimeException;
 import org.springframework.util.ClassUtils;
 
 /**
- * Executes a {@link CallTransaction}. A unit is a call or, outside a call, one Spring
- * transaction or one access to the state. It is bound to the thread that runs it.
+ * Owns the commit of one call: it collects the call's changes, and writes what its
+ * {@link CallTransaction} decides, in the hub's own commit or in the application's
+ * transaction. Outside a call, a unit is one Spring transaction or one access to the
+ * state.
+ * <p>
+ * A unit is bound to its thread until it ends or is suspended, and is used by one thread
+ * at a time.
  */
-public final class UnitOfWork {
-
-    private static final Logger log = EscapingLogger.of(UnitOfWork.class);
+public class UnitOfWork {
 
     private static final boolean HAS_TRANSACTIONS = ClassUtils
         .isPresent("org.springframework.transaction.TransactionExecution", UnitOfWork.class.getClassLoader());
@@ -35,13 +43,11 @@ public final class UnitOfWork {
     private static final ThreadLocal<@Nullable UnitOfWork> CURRENT = new ThreadLocal<>();
 
     /** The child whose {@code run} method or lifecycle callback a thread is executing. */
-    private static final ThreadLocal<@Nullable Supplier<ChildState>> MAIN = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Supplier<StateBinding>> MAIN = new ThreadLocal<>();
 
     private static final int MAX_MESSAGES = 10_000;
 
-    private final ChildState child;
-
-    private final @Nullable OwnedState state;
+    private final StateBinding child;
 
     private final @Nullable WorkingCopy copy;
 
@@ -50,42 +56,43 @@ public final class UnitOfWork {
     /** The called method, or {@code null} outside a call. */
     private final @Nullable String method;
 
-    private Function<@Nullable Object, byte @Nullable []> replies = (_) -> null;
+    private final Attempts attempts = new Attempts();
+
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
     private @Nullable MessageOutbox outbox;
 
     private @Nullable Runnable next;
 
-    private boolean entered;
+    private @Nullable CompletionStage<?> continuation;
+
+    private Predicate<Throwable> writeFailure = (_) -> false;
 
     private boolean undone;
 
-    private @Nullable Throwable writeFailure;
+    /** The state's revision when the method returned an incomplete result. */
+    private long suspendedAt;
 
-    private boolean connectionLost;
+    private boolean detached;
 
-    private final List<Consumer<@Nullable Throwable>> endActions = new ArrayList<>(0);
+    private List<OpenReads.Read> detachedValues = List.of();
 
-    private boolean inMethod;
-
-    /** The revision when the method returned a future, if it had committed nothing. */
-    private long untouchedRevision = -1;
-
-    private UnitOfWork(ChildState child, @Nullable String method) {
+    protected UnitOfWork(StateBinding child, @Nullable String method) {
         this.child = child;
         this.method = method;
-        this.state = child.owned();
         this.transaction = new CallTransaction(child.key());
-        this.copy = (this.state != null)
-                ? new WorkingCopy(this.state, this.transaction, (method == null) ? this.state.seen().get() : null)
-                : null;
+        this.copy = (child instanceof TransactionalState state)
+                ? new WorkingCopy(state, this.transaction, method != null) : null;
     }
 
     /** Begin a unit on the current thread. */
-    public static UnitOfWork begin(ChildState child, @Nullable String method) {
-        UnitOfWork unit = new UnitOfWork(child, method);
-        CURRENT.set(unit);
-        return unit;
+    public static UnitOfWork begin(StateBinding child, @Nullable String method) {
+        return new UnitOfWork(child, method).bind();
+    }
+
+    public final UnitOfWork bind() {
+        CURRENT.set(this);
+        return this;
     }
 
     public static @Nullable UnitOfWork current() {
@@ -96,47 +103,45 @@ public final class UnitOfWork {
      * Make the current thread's transactions part of a child's work, or end that if the
      * child is null.
      */
-    public static void setMainThreadOf(@Nullable Supplier<ChildState> child) {
+    public static void setMainThreadOf(@Nullable Supplier<StateBinding> child) {
         MAIN.set(child);
+    }
+
+    static boolean isMainThreadOf(StateBinding child) {
+        return MAIN.get() instanceof Supplier<StateBinding> main && main.get() == child;
     }
 
     /**
      * Return the child whose work the current thread is doing, if the hub takes part in
      * its transactions.
      */
-    public static @Nullable ChildState currentChild() {
+    public static @Nullable StateBinding currentChild() {
         UnitOfWork unit = CURRENT.get();
-        Supplier<ChildState> main = (unit == null) ? MAIN.get() : null;
-        return (unit != null) ? unit.child : (main != null && main.get().isOwned()) ? main.get() : null;
+        Supplier<StateBinding> main = (unit == null) ? MAIN.get() : null;
+        return (unit != null) ? unit.child
+                : (main != null && main.get() instanceof TransactionalState state) ? state : null;
     }
 
-    /** Let the hub see the result of a bean's methods before their transactions end. */
-    public static void advise(Object bean) {
-        if (HAS_TRANSACTIONS) {
-            TransactionParticipant.advise(bean);
-        }
-    }
-
-    static boolean isInSpringTransaction() {
-        return HAS_TRANSACTIONS && TransactionParticipant.isTransactionActive();
+    public static boolean isInSpringTransaction() {
+        return HAS_TRANSACTIONS && ThreadTransactions.resources() != null;
     }
 
     /** Run an action in the current unit of a child, or in a new one. */
-    public static <T extends @Nullable Object> T within(ChildState child, Function<UnitOfWork, T> action) {
+    public static <T extends @Nullable Object> T within(StateBinding child, Function<UnitOfWork, T> action) {
         UnitOfWork current = CURRENT.get();
-        boolean own = current != null && current.child == child;
-        if (current != null && !own && isInSpringTransaction()) {
-            throw new ChildStateException(child.key(), "cannot be used within a transaction of another child", null);
+        UnitOfWork unit = (current != null && current.child == child) ? current : new UnitOfWork(child, null);
+        if (isInSpringTransaction()) {
+            if (current != null && unit != current) {
+                throw new ChildStateException(child.key(), "cannot be used within a transaction of another child",
+                        null);
+            }
+            TransactionParticipant.enlist(unit.bind(), null, current == null);
         }
-        UnitOfWork unit = (current != null && own) ? current : begin(child, null);
-        if (HAS_TRANSACTIONS) {
-            TransactionParticipant.enlist(unit, null);
-        }
-        if (own || unit.transaction.isInScope()) {
+        if (unit == current || unit.transaction.isInScope()) {
             return action.apply(unit);
         }
         try {
-            T result = action.apply(unit);
+            T result = action.apply(unit.bind());
             unit.finish(null);
             return result;
         }
@@ -146,218 +151,42 @@ public final class UnitOfWork {
         }
     }
 
-    ChildState child() {
-        return this.child;
-    }
-
-    public CallTransaction transaction() {
-        return this.transaction;
-    }
-
-    boolean isCall() {
-        return this.method != null;
-    }
-
-    /**
-     * Return whether the hub's data depends on this unit's transactions even if they
-     * change nothing but SQL.
-     */
-    boolean isFenced() {
-        return this.state != null || this.transaction.trigger() != null;
-    }
-
-    WorkingCopy copy() {
-        if (this.copy == null || !this.child.isOwned() || this.child.isAbandoned()) {
-            throw new ChildStateException(this.child.key(),
-                    "is unavailable, because this instance is being replaced or is no longer the active replica", null);
-        }
-        return this.copy;
-    }
-
-    /** Keep other units from using the state until this one ends. */
-    public void lock() {
-        if (this.copy != null) {
-            this.copy.lock();
-        }
-    }
-
-    /**
-     * Store an idempotency key with this call.
-     * @param encoder encodes the method's return value
-     */
-    public void keyedBy(StateJournal.Admission.Execute key, Function<@Nullable Object, byte @Nullable []> encoder) {
-        this.transaction.triggeredBy(new CallTransaction.Trigger.Key(key));
-        this.replies = encoder;
-
-    }
-
-    /** Consume a message with this call. */
-    public void delivers(StoredMessage message, MessageOutbox source) {
-        this.transaction.triggeredBy(new CallTransaction.Trigger.Delivery(message));
-        this.outbox = source;
-    }
-
     /**
      * Send or cancel a message with the current thread's work for a child, and return
      * whether there is such work.
      */
     public static boolean addToCurrent(MessageChange change, MessageOutbox target) {
-        ChildState child = currentChild();
+        StateBinding child = currentChild();
         return child != null && within(child, (unit) -> {
-            unit.add(change, target);
+            String obstacle = (unit.transaction.messageCount() >= MAX_MESSAGES)
+                    ? "one transaction of a child can send at most " + MAX_MESSAGES + " messages"
+                    : child.messageObstacle(target);
+            if (obstacle != null) {
+                throw new ProcessHubException(
+                        "Child '" + child.key() + "' cannot send or cancel the message, because " + obstacle + ".");
+            }
+            if (unit.transaction.isInScope()) {
+                TransactionParticipant.innermost().connect();
+            }
+            unit.lock();
+            unit.transaction.add(change);
+            unit.outbox = target;
             return true;
         });
     }
 
-    private void add(MessageChange change, MessageOutbox target) {
-        String obstacle = (this.transaction.messageCount() >= MAX_MESSAGES)
-                ? "one transaction of a child can send at most " + MAX_MESSAGES + " messages"
-                : this.child.messageObstacle(target);
-        if (obstacle != null) {
-            throw new ProcessHubException(
-                    "Child '" + this.child.key() + "' cannot send or cancel the message, because " + obstacle + ".");
-        }
-        if (HAS_TRANSACTIONS) {
-            TransactionParticipant.connectCurrent();
-        }
-        lock();
-        this.transaction.add(change);
-        this.outbox = target;
-    }
-
     /**
-     * Record that a method of the bean begins, and return whether it is the outermost
-     * one.
+     * Delete an entity with the current thread's call, and return whether that is a call
+     * of this entity.
      */
-    boolean enter() {
-        boolean outermost = !this.inMethod;
-        this.inMethod = true;
-        this.entered = true;
-        return outermost;
-    }
-
-    public void writeFailed(Throwable failure) {
-        this.writeFailure = failure;
-    }
-
-    /**
-     * Record that a transaction could not even be rolled back. Spring then reports that
-     * failure instead of the original one.
-     */
-    void lostConnection() {
-        this.connectionLost = hasState();
-    }
-
-    /**
-     * Return whether an exception is a temporary failure of the hub's own write or of its
-     * connection, after which the call can be repeated.
-     */
-    public boolean isWriteFailure(Throwable thrown) {
-        return (thrown == this.writeFailure || this.connectionLost && thrown instanceof NestedRuntimeException)
-                && !this.transaction.hasCommitted();
-    }
-
-    void leave() {
-        this.inMethod = false;
-    }
-
-    public boolean hasState() {
-        return this.state != null;
-    }
-
-    /**
-     * Return whether an exception shows that the method did not begin for lack of a
-     * connection.
-     */
-    public boolean wasDeniedConnection(Object bean, Throwable thrown) {
-        return isFenced() && !this.entered && HAS_TRANSACTIONS && TransactionParticipant.failedToBegin(bean, thrown);
-    }
-
-    /** Record the method's result while its own transaction is still open. */
-    void returned(@Nullable Object value, boolean complete) {
-        this.transaction.returned(complete ? this.replies.apply(value) : null);
-    }
-
-    /**
-     * Record the changes that were made to the value in place.
-     * @throws ChildStateException if they cannot be stored
-     */
-    public void flush() {
-        if (this.copy != null) {
-            this.copy.flush();
+    public static boolean deleteWithCurrent(String hubId, ChildKey key) {
+        UnitOfWork unit = CURRENT.get();
+        if (unit == null || !unit.isCall() || !unit.child.key().equals(key)
+                || !unit.child.child().hubId().equals(hubId)) {
+            return false;
         }
-    }
-
-    boolean continuesAfterCommit() {
-        return this.child.warnings().contains(this.child.type() + " " + this.method);
-    }
-
-    /**
-     * Commit the rest of a unit that has succeeded.
-     * @throws ChildStateException if the commit is not confirmed
-     */
-    public void finish(byte @Nullable [] reply) {
-        if (this.transaction.isSplit() && this.method != null
-                && this.child.warnings().add(this.child.type() + " " + this.method)) {
-            log.warn(
-                    "Child {} made changes in {} after a Spring transaction of that call had committed, so a crash can store one without the other."
-                            + " Annotate the method with @Transactional, or make the earlier transaction read-only. This is logged once per method.",
-                    this.child.key(), this.method);
-        }
-        commit(this.transaction.finish(reply));
-    }
-
-    /** Commit what a method has done before it returned an incomplete future. */
-    public void suspend() {
-        this.next = null;
-        boolean committedBefore = this.transaction.hasCommitted();
-        finish(null);
-        if (this.state != null && !committedBefore && !this.transaction.hasTakenEffect()) {
-            this.untouchedRevision = this.state.writes().read(StateJournal::revision);
-        }
-    }
-
-    /**
-     * Drop the changes of a call that has thrown.
-     * @param declared whether the exception is a business outcome, which a retry gets
-     * again
-     * @throws ChildStateException if a necessary write is not confirmed
-     */
-    public void fail(byte @Nullable [] reply, boolean declared) {
-        this.undone = true;
-        boolean untouched = !this.transaction.hasCommitted()
-                || this.state != null && this.state.writes().read(StateJournal::revision) == this.untouchedRevision;
-        commit(this.transaction.fail(reply, !declared && untouched));
-    }
-
-    private void commit(CallTransaction.Changes changes) {
-        if (this.state != null) {
-            if (!changes.isEmpty()) {
-                lock();
-                this.child.stage((journal) -> journal.apply(changes));
-            }
-            this.state.writes().confirm(this::handOn);
-        }
-        else if (!changes.isEmpty()) {
-            commitMessages(changes.messages());
-        }
-        committed(changes);
-    }
-
-    /**
-     * Let the next call begin as soon as this one's changes are queued for their commit.
-     */
-    public void pipeline(Runnable nextCall) {
-        this.next = nextCall;
-    }
-
-    private void handOn() {
-        Runnable nextCall = this.next;
-        this.next = null;
-        if (nextCall != null && this.copy != null) {
-            this.copy.unlock();
-            nextCall.run();
-        }
+        unit.transaction.delete();
+        return true;
     }
 
     /**
@@ -368,6 +197,283 @@ public final class UnitOfWork {
         UnitOfWork unit = CURRENT.get();
         if (unit != null && !unit.child.awaitEarlierCommits()) {
             throw new ChildStateException(unit.child.key(), "the commit of an earlier call was not confirmed", null);
+        }
+    }
+
+    public final StateBinding child() {
+        return this.child;
+    }
+
+    public final CallTransaction transaction() {
+        return this.transaction;
+    }
+
+    public final Attempts attempts() {
+        return this.attempts;
+    }
+
+    boolean isCall() {
+        return this.method != null;
+    }
+
+    public final boolean hasState() {
+        return this.copy != null;
+    }
+
+    /**
+     * Return whether the hub's data depends on this unit's transactions even if they
+     * change nothing but SQL.
+     */
+    public final boolean isFenced() {
+        return hasState() || this.transaction.trigger() != null;
+    }
+
+    WorkingCopy copy() {
+        return Objects.requireNonNull(this.copy);
+    }
+
+    /** Keep other units from using the state until this one ends. */
+    public final void lock() {
+        if (this.copy != null) {
+            this.copy.lock();
+        }
+    }
+
+    /** Set the hub whose message this call consumes. */
+    public final void deliversFrom(MessageOutbox source) {
+        this.outbox = source;
+    }
+
+    /** Clear an alarm when this call completes, unless the call replaces it. */
+    public void handlesAlarm(Instant time) {
+        this.transaction.triggeredBy(new Trigger.Alarm(time));
+    }
+
+    /**
+     * Let the next call begin as soon as this one's changes are queued for their commit.
+     */
+    public final void pipeline(Runnable nextCall) {
+        this.next = hasState() ? nextCall : null;
+    }
+
+    /** Prepare for a method whose work may continue on other threads. */
+    public final void mayContinueElsewhere() {
+        if (this.child instanceof TransactionalState state) {
+            state.reads().open(this, null);
+        }
+        if (this.transaction.trigger() != null) {
+            // Another thread must not commit the call's work before its trigger is
+            // recorded.
+            lock();
+        }
+    }
+
+    /** Record the asynchronous result of a task that has no caller. */
+    public final void continuesUntil(CompletionStage<?> result) {
+        this.continuation = result;
+        mayContinueElsewhere();
+    }
+
+    public final @Nullable CompletionStage<?> continuation() {
+        return this.continuation;
+    }
+
+    public final void writeFailed(Throwable failure) {
+        this.writeFailure = this.writeFailure.or(failure::equals);
+    }
+
+    /**
+     * Record that a transaction could not even be rolled back. Spring then reports that
+     * failure instead of the original one.
+     */
+    void lostConnection() {
+        this.writeFailure = this.writeFailure.or((thrown) -> hasState() && thrown instanceof NestedRuntimeException);
+    }
+
+    /**
+     * Return whether an exception is a temporary failure of the hub's own write or of its
+     * connection, after which the call can be repeated.
+     */
+    public final boolean isWriteFailure(Throwable thrown) {
+        return this.writeFailure.test(thrown) && this.transaction.progress() == CallTransaction.Progress.NONE;
+    }
+
+    /**
+     * Return whether an exception shows that the method did not begin for lack of a
+     * connection.
+     */
+    public final boolean wasDeniedConnection(Throwable thrown) {
+        return isFenced() && this.attempts.wasSkipped() && HAS_TRANSACTIONS
+                && TransactionParticipant.failedToBegin(thrown);
+    }
+
+    /**
+     * Record the changes that were made to the value in place.
+     * @throws ChildStateException if they cannot be stored
+     */
+    public final void flush() {
+        if (this.child instanceof TransactionalState state
+                && this.detachedValues.stream().anyMatch(state.reads()::isModified)) {
+            throw new ChildStateException(state.key(),
+                    "the value was changed in place on another thread or after the method had returned, which is not stored. Use State.update.",
+                    null);
+        }
+        if (this.copy != null && !this.ended.isDone()) {
+            this.copy.flush();
+        }
+    }
+
+    void savepoint(Object name) {
+        flush();
+        this.transaction.savepoint(name);
+    }
+
+    void rollBackTo(Object name) {
+        this.transaction.rollBackTo(name);
+        rolledBack();
+    }
+
+    void rolledBack() {
+        this.undone = true;
+        if (this.copy != null) {
+            this.copy.rolledBack();
+        }
+    }
+
+    /**
+     * Write the current scope's changes directly before it commits.
+     * @param shared the scope's connection, or {@code null} if it has none to the hub's
+     * database
+     * @return receives whether the scope has committed
+     */
+    Consumer<Boolean> writeIn(TransactionalStore.@Nullable SharedTransaction shared) {
+        Changes changes = this.transaction.prepare();
+        ChildState stored = this.child.state();
+        Consumer<Boolean> adoption = (_) -> {
+        };
+        if (!changes.isEmpty()) {
+            lock();
+        }
+        if (shared != null && stored != null) {
+            adoption = stored.writeIn(shared, changes);
+        }
+        else if (shared != null && !changes.messages().isEmpty()
+                && !shared.write(TransactionalStore.Commit.of(changes.messages()))) {
+            adoption = null;
+        }
+        if (adoption == null) {
+            String problem = "this instance has been replaced, or its message has been canceled";
+            Optional.ofNullable(stored).ifPresent((state) -> state.abandon(problem));
+            throw new ChildStateException(this.child.key(), "the transaction was rolled back, because " + problem,
+                    null);
+        }
+        return adoption.andThen((committed) -> {
+            if (committed) {
+                endIfDeleted(changes);
+                committed(changes);
+            }
+        });
+    }
+
+    /**
+     * Commit what a method has done before it returned an incomplete result, because
+     * other calls may now run.
+     * @throws ChildStateException if the commit is not confirmed
+     */
+    public void suspend() {
+        try {
+            this.next = null;
+            commit(this.transaction.suspend());
+            if (this.child instanceof TransactionalState state) {
+                state.reads().open(this, copy().read());
+                this.suspendedAt = state.revision();
+            }
+            this.detached = true;
+        }
+        finally {
+            end();
+        }
+    }
+
+    /** Return whether the call's work may have continued on another thread. */
+    public final boolean isDetached() {
+        return this.detached;
+    }
+
+    /** Record that the method's result is complete. Never blocks. */
+    public final void resultCompleted() {
+        if (this.child instanceof TransactionalState state
+                && state.reads().close(this) instanceof OpenReads.Call call) {
+            this.detachedValues = call.values;
+            if (call.changed || this.detached && this.suspendedAt != state.revision()) {
+                this.detached = true;
+                this.transaction.changedMeanwhile();
+            }
+        }
+    }
+
+    /**
+     * Commit the rest of a unit that has succeeded, and end it.
+     * @throws ChildStateException if the commit is not confirmed
+     */
+    public void finish(byte @Nullable [] reply) {
+        Committed earlier = this.transaction.committed();
+        if (isCall() && this.transaction.hasChanges() && (earlier == Committed.SQL || earlier == Committed.CHANGES)) {
+            this.child.child()
+                .checkpoints()
+                .warnOnce(this.child.child().type() + " " + this.method,
+                        "Child {} made changes outside a Spring transaction of the same call, so a failure can store one without the other. Annotate the method with @Transactional, or make that transaction read-only.",
+                        this.child.key());
+        }
+        endWith(this.transaction.finish(reply));
+    }
+
+    /**
+     * Drop the changes of a call that has failed, and end it.
+     * @throws ChildStateException if a necessary write is not confirmed
+     * @see CallTransaction#fail
+     */
+    public void fail(byte @Nullable [] reply, boolean business, String cause) {
+        this.undone = true;
+        endWith(this.transaction.fail(reply, business, cause));
+    }
+
+    private void endWith(Changes last) {
+        try {
+            commit(last);
+        }
+        finally {
+            if (this.transaction.trigger() instanceof Trigger.Key key) {
+                Objects.requireNonNull(this.child.state()).change((journal) -> journal.release(key.call()));
+            }
+            end();
+        }
+    }
+
+    private void commit(Changes changes) {
+        ChildState stored = this.child.state();
+        if (hasState() && this.child.isAbandoned()) {
+            throw new ChildStateException(this.child.key(),
+                    "a commit was not confirmed, so the call may or may not have taken effect", null);
+        }
+        if (stored != null && !changes.isEmpty()) {
+            lock();
+            stored.stage((journal) -> journal.apply(changes));
+        }
+        endIfDeleted(changes);
+        if (stored != null) {
+            stored.confirm(this::handOn);
+        }
+        else if (!changes.messages().isEmpty()) {
+            commitMessages(changes.messages());
+        }
+        committed(changes);
+    }
+
+    private void handOn() {
+        if (this.next != null && this.copy != null) {
+            this.copy.unlock();
+            this.next.run();
         }
     }
 
@@ -384,14 +490,13 @@ public final class UnitOfWork {
         }
     }
 
-    void committed(CallTransaction.Changes changes) {
-        if (this.transaction.hasCommittedEarly()
-                && this.child.warnings().add("early " + this.child.type() + " " + this.method)) {
-            log.warn(
-                    "Child {} made changes in {} before a Spring transaction began, such as that of a repository method. That transaction has committed them, so a later exception cannot undo them."
-                            + " Annotate the method with @Transactional. This is logged once per method.",
-                    this.child.key(), this.method);
+    private void endIfDeleted(Changes changes) {
+        if (changes.deleted()) {
+            this.child.child().deleted().run();
         }
+    }
+
+    private void committed(Changes changes) {
         if (this.copy != null) {
             this.copy.committed(changes);
         }
@@ -400,38 +505,23 @@ public final class UnitOfWork {
         }
     }
 
-    void rolledBack() {
-        this.undone = true;
-        if (this.copy != null) {
-            this.copy.rolledBack();
-        }
-    }
-
     /**
-     * Run an action when this unit has ended. It receives an exception if changes of the
-     * unit were dropped or not confirmed.
+     * Return a stage that reports, when this unit has ended, whether all its changes were
+     * committed.
      */
-    public void afterEnd(Consumer<@Nullable Throwable> action) {
-        this.endActions.add(action);
+    public final CompletionStage<Boolean> ended() {
+        return this.ended;
     }
 
     /** Release the state, and unbind this unit from the current thread. */
-    public void end() {
-        if (this.state != null && this.copy != null) {
+    public final void end() {
+        if (this.copy != null && (isCall() || !this.ended.isDone())) {
             this.copy.unlock();
-            if (this.method == null) {
-                this.state.seen().set(this.copy.revision());
-            }
         }
         if (CURRENT.get() == this) {
             CURRENT.remove();
         }
-        while (!this.endActions.isEmpty()) {
-            this.endActions.removeFirst()
-                .accept(!this.undone && !this.child.isAbandoned() ? null : new ChildStateException(this.child.key(),
-                        "the call that completed this reply was rolled back or not confirmed", null));
-
-        }
+        this.ended.complete(!this.undone && !this.child.isAbandoned());
     }
 
 }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 import io.processhub.ChildStateException;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.state.CallTransaction;
+import io.processhub.internal.state.Changes;
 import io.processhub.internal.state.StateJournal;
 import org.jspecify.annotations.Nullable;
 
@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkingCopy {
 
-    private final OwnedState state;
+    private final TransactionalState state;
 
     private final CallTransaction transaction;
+
+    private final boolean inCall;
 
     private @Nullable Object value;
 
@@ -31,13 +33,15 @@ final class WorkingCopy {
     private byte @Nullable [] source;
 
     /** The revision of the stored state on which this unit's changes are based. */
-    private @Nullable Long revision;
+    private long revision = -1;
+
+    private long firstRevision = -1;
 
     private boolean loaded;
 
     private boolean locked;
 
-    private boolean blind;
+    private boolean hasRead;
 
     private boolean changedInPlace;
 
@@ -49,29 +53,32 @@ final class WorkingCopy {
     private record Dropped(Object value, byte[] snapshot, boolean holdsUndoneChanges) {
     }
 
-    WorkingCopy(OwnedState state, CallTransaction transaction, @Nullable Long revision) {
+    WorkingCopy(TransactionalState state, CallTransaction transaction, boolean inCall) {
         this.state = state;
         this.transaction = transaction;
-        this.revision = revision;
-        this.blind = revision == null;
+        this.inCall = inCall;
+    }
+
+    private void basedOn(long stored) {
+        this.revision = stored;
+        this.firstRevision = (this.firstRevision < 0) ? stored : this.firstRevision;
     }
 
     /**
-     * Return the revision that later changes of this thread are based on, or null if it
-     * has never read the state.
+     * Return what a call has seen of the state, or {@code null} if it has not read it.
      */
-    @Nullable Long revision() {
-        return this.blind ? null : this.revision;
+    OpenReads.@Nullable Read read() {
+        return this.hasRead ? new OpenReads.Read(this.revision, this.value, this.baseline) : null;
     }
 
     @Nullable Object value() {
-        this.blind = false;
+        this.hasRead = true;
         if (!this.loaded) {
             // Without the lock, reading is still safe. A change then checks the revision.
             this.locked = this.locked || this.state.tryLock();
-            this.state.writes().change((journal) -> {
+            this.state.state().change((journal) -> {
                 this.source = current(journal);
-                this.revision = journal.revision();
+                basedOn(journal.revision());
             });
             track((this.source != null) ? this.state.decode(this.source) : null);
         }
@@ -82,7 +89,7 @@ final class WorkingCopy {
     }
 
     private byte @Nullable [] current(StateJournal journal) {
-        CallTransaction.Assignment<byte @Nullable []> pending = this.transaction.state();
+        Changes.Assignment<byte @Nullable []> pending = this.transaction.state();
         return (pending != null) ? pending.value() : journal.state();
     }
 
@@ -110,8 +117,13 @@ final class WorkingCopy {
         return copy;
     }
 
-    void set(@Nullable Object next) {
-        byte[] bytes = (next != null) ? this.state.encode(next) : null;
+    WorkingCopy set(@Nullable Object next) {
+        ReactiveTransactions.requireNone();
+        assign(next, (next != null) ? this.state.encode(next) : null);
+        return this;
+    }
+
+    private void assign(@Nullable Object next, byte @Nullable [] bytes) {
         if (this.dropped != null && this.dropped.value() == next) {
             if (this.dropped.holdsUndoneChanges()) {
                 throw outdated();
@@ -120,14 +132,14 @@ final class WorkingCopy {
         }
         this.changedInPlace = next == this.value && (this.changedInPlace || !Arrays.equals(bytes, this.baseline));
         lock();
-        long stored = this.state.writes().read(StateJournal::revision);
-        if (this.revision != null && this.revision != stored) {
+        long stored = this.state.revision();
+        if ((this.revision >= 0) ? this.revision != stored : !this.inCall && !this.state.reads().mayReplace(stored)) {
             throw new ChildStateException(this.state.key(),
-                    "another thread has changed the state since this thread read it. Use State.update, or read and change it within one transaction.",
+                    "another thread has changed the state since this thread or an incomplete call read it. Use State.update, or read and change it within one transaction.",
                     null);
         }
         this.transaction.setState(bytes);
-        this.revision = stored;
+        basedOn(stored);
         this.source = bytes;
         this.value = next;
         this.baseline = (next == null || isImmutable(next)) ? null : bytes;
@@ -140,8 +152,11 @@ final class WorkingCopy {
                 && !Arrays.equals(this.dropped.snapshot(), this.state.snapshot(this.dropped.value()))) {
             throw outdated();
         }
-        if (isModified()) {
-            set(this.value);
+        // Verify the value, because a change to a field that is not serialized leaves the
+        // bytes unchanged.
+        byte[] bytes = (this.value != null && this.baseline != null) ? this.state.encode(this.value) : null;
+        if (bytes != null && !Arrays.equals(bytes, this.baseline)) {
+            assign(this.value, bytes);
         }
     }
 
@@ -157,9 +172,9 @@ final class WorkingCopy {
     }
 
     /** Continue from a commit of this unit. */
-    void committed(CallTransaction.Changes changes) {
+    void committed(Changes changes) {
         if (changes.state() != null) {
-            this.revision = this.state.writes().read(StateJournal::revision);
+            this.revision = this.state.revision();
         }
     }
 
@@ -169,7 +184,7 @@ final class WorkingCopy {
      */
     void rolledBack() {
         try {
-            this.loaded &= this.source == this.state.writes().<byte @Nullable []>read(this::current) && !isModified();
+            this.loaded &= this.source == this.state.state().<byte @Nullable []>read(this::current) && !isModified();
             if (!this.loaded && this.value != null && this.baseline != null) {
                 this.dropped = new Dropped(this.value, this.state.snapshot(this.value),
                         this.changedInPlace || isModified());
@@ -190,7 +205,15 @@ final class WorkingCopy {
         }
     }
 
+    /**
+     * Release the state. Outside a call, the thread may continue to use what it has read.
+     */
     void unlock() {
+        if (!this.inCall && this.revision >= 0) {
+            this.state.reads()
+                .ended(this.firstRevision, new OpenReads.Read(this.revision, this.value,
+                        (this.revision == this.firstRevision) ? this.baseline : null), this.hasRead);
+        }
         if (this.locked) {
             this.locked = false;
             this.state.unlock();

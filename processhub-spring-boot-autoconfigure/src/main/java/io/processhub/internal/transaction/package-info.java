@@ -1,7 +1,6 @@
 /**
- * Connects a running child to its stored state, and to the application's transactions.
- * Start with {@link ChildState} and {@link UnitOfWork}. The rules are in the
- * {@code state} package.
+ * Commits the work of a call, alone or within the application's transaction.
+ * {@link CallTransaction} is the rule, and {@link UnitOfWork} executes it.
  * <p>
  * <b>Design decisions</b>
  * <ul>

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 import io.processhub.HubProcess;
 import org.jspecify.annotations.Nullable;
@@ -166,10 +166,10 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
         }
 
         /** Queue a task for each running child whose bean is of exactly this class. */
-        void deliver(Class<?> type, String operation, Consumer<Object> task) {
+        void deliver(Class<?> type, String operation, BiConsumer<Object, ChildInbox> task) {
             this.inboxes.forEach((inbox) -> inbox.submit(operation, (bean) -> {
                 if (ClassUtils.getUserClass(AopUtils.getTargetClass(bean)) == type) {
-                    task.accept(bean);
+                    task.accept(bean, inbox);
                 }
             }));
         }
@@ -224,7 +224,7 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
 
         @Override
         public void onApplicationEvent(ApplicationEvent event) {
-            this.child.deliver(this.type, "onApplicationEvent", (bean) -> {
+            this.child.deliver(this.type, "onApplicationEvent", (bean, _) -> {
                 GenericApplicationListener listener = new GenericApplicationListenerAdapter(
                         (ApplicationListener<?>) bean);
                 if (listener.supportsEventType(ResolvableType.forInstance(event))

@@ -1,6 +1,7 @@
 package io.processhub.internal.type;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
@@ -16,5 +17,9 @@ public interface ChildInbox {
      * @return whether the task was executed, which happens only while the child is active
      */
     CompletableFuture<Boolean> submit(String operation, Consumer<Object> task);
+
+    /** Report that the work of the current task continues until a stage completes. */
+    default void continuesUntil(CompletionStage<?> result) {
+    }
 
 }

@@ -27,14 +27,14 @@ final class ChildListenerMethod {
     private ChildListenerMethod() {
     }
 
-    private static void invoke(Object bean, Method method, Supplier<@Nullable Object> invocation,
+    private static void invoke(Object bean, ChildInbox inbox, Method method, Supplier<@Nullable Object> invocation,
             Consumer<Object> results) {
         // Rejects a private method of a proxy, as Spring does for other beans.
         AopUtils.selectInvocableMethod(method, bean.getClass());
         ScopedValue.where(TARGET, bean).run(() -> {
             Object result = invocation.get();
             if (result != null) {
-                results.accept(result);
+                results.accept(ReactiveReturnAdapter.observe(result, inbox::continuesUntil));
             }
         });
     }
@@ -79,8 +79,8 @@ final class ChildListenerMethod {
 
         @Override
         protected @Nullable Object doInvoke(@Nullable Object... args) {
-            this.child.deliver(this.type, getTargetMethod().getName(),
-                    (bean) -> invoke(bean, getTargetMethod(), () -> super.doInvoke(args), this::handleResult));
+            this.child.deliver(this.type, getTargetMethod().getName(), (bean, inbox) -> invoke(bean, inbox,
+                    getTargetMethod(), () -> super.doInvoke(args), this::handleResult));
             return null;
         }
 
@@ -114,8 +114,8 @@ final class ChildListenerMethod {
 
         @Override
         protected @Nullable Object doInvoke(@Nullable Object... args) {
-            this.child.deliver(this.type, getTargetMethod().getName(),
-                    (bean) -> invoke(bean, getTargetMethod(), () -> super.doInvoke(args), this::handleResult));
+            this.child.deliver(this.type, getTargetMethod().getName(), (bean, inbox) -> invoke(bean, inbox,
+                    getTargetMethod(), () -> super.doInvoke(args), this::handleResult));
             return null;
         }
 

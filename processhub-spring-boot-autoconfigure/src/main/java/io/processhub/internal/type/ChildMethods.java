@@ -223,7 +223,10 @@ public final class ChildMethods {
 
     /** Return whether a method returns a future or a reactive type. */
     public static boolean isAsync(Method method) {
-        Class<?> type = method.getReturnType();
+        return isAsync(method.getReturnType());
+    }
+
+    public static boolean isAsync(Class<?> type) {
         return Future.class.isAssignableFrom(type) || CompletionStage.class.isAssignableFrom(type)
                 || ReactiveReturnAdapter.isKnown(type);
     }

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,26 @@ public final class ReactiveReturnAdapter {
         return Reactor.publisher(type, call);
     }
 
+    /**
+     * Pass each subscription to a {@code Mono} or {@code Flux} through a function. Any
+     * other result is returned as it is.
+     */
+    public static @Nullable Object aroundSubscription(@Nullable Object result,
+            Function<Supplier<CompletableFuture<?>>, CompletableFuture<?>> around) {
+        return (HAS_REACTOR && result != null) ? Reactor.aroundSubscription(result, around) : result;
+    }
+
+    /**
+     * Pass the completion of an asynchronous result to an observer, and return the result
+     * to use instead.
+     */
+    static Object observe(Object result, Consumer<CompletionStage<?>> observer) {
+        if (result instanceof CompletionStage<?> stage) {
+            observer.accept(stage);
+        }
+        return isKnown(result.getClass()) ? Reactor.observe(result, observer) : result;
+    }
+
     /** Inner class that avoids a hard dependency on Reactor. */
     private static final class Reactor {
 
@@ -85,6 +107,25 @@ public final class ReactiveReturnAdapter {
             Mono<?> all = adapter.isMultiValue() ? Flux.from(publisher).collectList() : Mono.from(publisher);
             // The extra second lets the caller time out first and report the timeout.
             return all.timeout(limit.plusSeconds(1)).toFuture();
+        }
+
+        static Object aroundSubscription(Object result,
+                Function<Supplier<CompletableFuture<?>>, CompletableFuture<?>> around) {
+            return switch (result) {
+                case Mono<?> mono -> Mono.deferContextual(
+                        (context) -> Mono.fromFuture(around.apply(() -> mono.contextWrite(context).toFuture())));
+                case Flux<?> flux -> ((Mono<?>) aroundSubscription(flux.collectList(), around))
+                    .flatMapIterable((values) -> (List<?>) values);
+                default -> result;
+            };
+        }
+
+        static Object observe(Object result, Consumer<CompletionStage<?>> observer) {
+            CompletableFuture<Object> end = new CompletableFuture<>();
+            observer.accept(end);
+            return Flux.from(Objects.requireNonNull(adapter(result.getClass())).toPublisher(result))
+                .doOnError(end::completeExceptionally)
+                .doFinally(end::complete);
         }
 
         static Object publisher(Class<?> type, Supplier<CompletableFuture<@Nullable Object>> call) {

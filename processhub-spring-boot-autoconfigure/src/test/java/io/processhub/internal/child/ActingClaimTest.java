@@ -64,8 +64,7 @@ class ActingClaimTest {
             }, ChildObserver.NONE, (key, state) -> {
             }, this.signals::add, (event) -> {
             }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new ShutdownFlag(),
-            new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT), () -> true,
-            (_) -> {
+            new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT), (_) -> {
             });
 
     private final ChildThreads supervisor = new ChildThreads(this.host, (_) -> true);
@@ -308,7 +307,8 @@ class ActingClaimTest {
         Queue<Claim> followed = new ConcurrentLinkedQueue<>();
         ActingClaim promotion = new ActingClaim(new Effect.StartChild(SPEC, claim(1, Role.PASSIVE), START_ID),
                 this.host, new ExecutionState(this.host.lease(), Thread.currentThread(), () -> {
-                }), followed::add);
+                }), followed::add, () -> {
+                });
         promotion.begin(this.host.types().create(SPEC));
         promotion.end();
         promotion.changeClaim(claim(2, Role.ACTIVE));

@@ -31,8 +31,8 @@ import io.processhub.internal.autoconfigure.HazelcastConfiguration;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.store.StateStore;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.NetworkSwitch;
@@ -178,8 +178,8 @@ class PartitionedStateClusterTest {
         });
         assertThat(entries.size()).isEqualTo(80);
         this.cluster.members()
-            .forEach(
-                    (member) -> member.bean(StateSettings.class).store().purgeDeletions(Instant.now().plusSeconds(60)));
+            .forEach((member) -> ((ReplicatedStateStore) member.bean(StateSettings.class).store().memory())
+                .purgeDeletions(Instant.now().plusSeconds(60)));
         assertThat(entries.size()).as("only the entity that was created again").isOne();
         assertThat(till(1, "memory-0").cents()).isOne();
     }
@@ -202,7 +202,7 @@ class PartitionedStateClusterTest {
             .functionCounter()
             .count()).isGreaterThan(empty.size());
         assertThat(log).contains("Any saved state of child ordinary-");
-        StateStore store = member(0).bean(StateSettings.class).store();
+        ReplicatedStateStore store = (ReplicatedStateStore) member(0).bean(StateSettings.class).store().memory();
         await().until(() -> local.stream().allMatch((id) -> store.peek(ChildKey.of(id)) != null));
     }
 
@@ -334,7 +334,7 @@ class PartitionedStateClusterTest {
         }
         // A state without a record, as after the loss of the record and its backups.
         ChildKey key = ChildKey.of("ordinary-unrecorded");
-        StateStore store = member(0).bean(StateSettings.class).store();
+        ReplicatedStateStore store = (ReplicatedStateStore) member(0).bean(StateSettings.class).store().memory();
         store.save(new StateClaim(key, 42, 0, store.newLineage(false)), 1, new byte[] { 1 })
             .toCompletableFuture()
             .join();

@@ -15,15 +15,15 @@ import io.processhub.Handover;
 import io.processhub.RestartPolicy;
 import io.processhub.StartOptions;
 import io.processhub.distribution.Guided;
-import io.processhub.internal.child.ExecutionState;
 import io.processhub.internal.child.LeaseDeadline;
+import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.state.TestStates;
 import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.transaction.ChildState;
 import io.processhub.migration.ColdSwap;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.redundancy.Singularity;
@@ -52,24 +52,20 @@ class LateCheckpointClusterTest {
 
     private final LeaseDeadline lease = new LeaseDeadline(this.clock, true, Duration.ofMillis(1));
 
-    private ChildState begin(long epoch, Counting bean) throws InterruptedException {
+    private HandoverBinding begin(long epoch, Counting bean) throws InterruptedException {
         this.lease.renew(this.clock.instant().plusSeconds(60));
-        ChildState state = new ChildState(new StateClaim(KEY, 1, epoch), "counter", false, this.checkpoints,
-                new ExecutionState(this.lease, Thread.currentThread(), () -> {
-                }), (other) -> {
-                });
-        state.begin(TestChildTypes.instanceOf(bean));
-        return state;
+        return TestStates.restore(TestChildTypes.instanceOf(bean), new StateClaim(KEY, 1, epoch), this.checkpoints,
+                this.lease);
     }
 
     /** Checkpoint 1 while the lease is valid and 2 after it has expired, then end. */
-    private ChildState countToTwo() throws InterruptedException {
-        ChildState state = begin(1, new Counting());
+    private HandoverBinding countToTwo() throws InterruptedException {
+        HandoverBinding state = begin(1, new Counting());
         state.checkpoint(1);
         await().until(() -> this.checkpoints.counts().written() == 1);
         this.lease.renew(this.clock.instant());
         state.checkpoint(2);
-        state.end();
+        state.state().end(() -> false);
         return state;
     }
 
@@ -91,11 +87,11 @@ class LateCheckpointClusterTest {
 
     @Test
     void checkpointAfterIncarnationEndedIsIgnored() throws Exception {
-        ChildState ended = countToTwo();
+        HandoverBinding ended = countToTwo();
         Counting next = new Counting();
-        ChildState running = begin(1, next);
+        HandoverBinding running = begin(1, next);
         ended.checkpoint(7);
-        running.end();
+        running.state().end(() -> false);
         Counting last = new Counting();
         begin(1, last);
         assertThat(last.count).hasValue(2);

@@ -20,6 +20,7 @@ import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.state.TestStates;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -66,8 +67,7 @@ class MailboxThreadsTest {
         AtomicBoolean scarce = new AtomicBoolean(true);
         ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
                 Thread.ofVirtual().factory(), () -> true, () -> {
-                }, (theirs) -> {
-                }, (calls) -> {
+                }, TestStates.stateless(KEY), (calls) -> {
                 }, (call) -> {
                     if (scarce.getAndSet(false)) {
                         throw new IllegalStateException("for the first call");

@@ -61,8 +61,7 @@ class RoleRecorderTest {
                     }, ChildObserver.NONE, (key, state) -> {
                     }, this.signals::add, (event) -> {
                     }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.ALL), new ShutdownFlag(),
-                    new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT),
-                    () -> true, (_) -> {
+                    new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT), (_) -> {
                     }),
             (_) -> true);
 

@@ -11,15 +11,15 @@ import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
-import io.processhub.internal.child.ExecutionState;
 import io.processhub.internal.child.LeaseDeadline;
+import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.state.TestStates;
 import io.processhub.internal.store.StateClaim;
-import io.processhub.internal.transaction.ChildState;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
@@ -80,10 +80,10 @@ class UnreadableStateTest {
     @Test
     void childMayStartWithoutUnreadableState() throws Exception {
         Counting counting = new Counting(true);
-        ChildState state = begin(counting);
+        HandoverBinding state = begin(counting);
         assertThat(counting.imported).isEmpty();
         state.checkpoint(new Count(1));
-        state.end();
+        state.state().end(() -> false);
         assertThat(new String(Objects.requireNonNull(storedBytes()), StandardCharsets.UTF_8))
             .isEqualTo("{\"count\":1}");
     }
@@ -92,17 +92,12 @@ class UnreadableStateTest {
         return Objects.requireNonNull(this.store.find(KEY)).bytes();
     }
 
-    private ChildState begin(Counting bean) throws InterruptedException {
+    private HandoverBinding begin(Counting bean) throws InterruptedException {
         this.store.write(KEY, new StoredState(1, 1, 1, OF_ANOTHER_VERSION.getBytes(StandardCharsets.UTF_8)));
         MonotonicClock clock = new MonotonicClock();
         LeaseDeadline lease = new LeaseDeadline(clock, false, Duration.ZERO);
         lease.renew(clock.instant().plus(Duration.ofDays(1)));
-        ChildState state = new ChildState(new StateClaim(KEY, 1, 1), "counter", false, this.checkpoints,
-                new ExecutionState(lease, Thread.currentThread(), () -> {
-                }), (epoch) -> {
-                });
-        state.begin(TestChildTypes.instanceOf(bean));
-        return state;
+        return TestStates.restore(TestChildTypes.instanceOf(bean), new StateClaim(KEY, 1, 1), this.checkpoints, lease);
     }
 
     record Count(int count) {

@@ -25,6 +25,7 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.state.TestStates;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -106,8 +107,7 @@ class ChildMailboxTest {
     private ChildMailbox open() {
         ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
                 Thread.ofVirtual().factory(), this.active::get, () -> {
-                }, (theirs) -> {
-                }, this.incomingCalls::returnCalls, (call) -> null);
+                }, TestStates.stateless(KEY), this.incomingCalls::returnCalls, (call) -> null);
         this.here = mailbox;
         return mailbox;
     }

@@ -99,6 +99,23 @@ class ValueLossClusterTest {
     }
 
     @Test
+    void changeInPlaceToAHiddenFieldOfAStateIsRejected() {
+        Shopper shopper = this.hub.entity(Shopper.class, this.id);
+        assertThatThrownBy(() -> shopper.add("book")).hasMessageContaining("state.items");
+        shopper.open();
+        assertThatThrownBy(() -> shopper.add("book")).hasMessageContaining("state.items");
+    }
+
+    @Test
+    void discardedResultOfAMessageIsNotChecked() {
+        String message = this.hub.send(HubMessage.toEntity(Till.class, this.id, Till::gift));
+        await().until(() -> this.jdbc
+            .queryForList("select id from PROCESSHUB_MESSAGE where id = ? and status = 'PENDING'", message)
+            .isEmpty());
+        assertThat(this.jdbc.queryForList("select last_error from PROCESSHUB_MESSAGE where id = ?", message)).isEmpty();
+    }
+
+    @Test
     void replyIsRejected() {
         assertThatThrownBy(this.till::gift).hasMessageContaining("would be read back");
         assertThatThrownBy(this.hub.entity(Till.class, this.id, CallOptions.idempotent("key"))::gift)
@@ -228,6 +245,27 @@ class ValueLossClusterTest {
         }
     }
 
+    interface Shopper {
+
+        void open();
+
+        void add(String item);
+
+    }
+
+    @HubProcess(value = "shopper", idleTimeout = "10m")
+    record ShopperEntity(State<Cart> cart) implements Shopper {
+        @Override
+        public void open() {
+            this.cart.set(new Cart());
+        }
+
+        @Override
+        public void add(String item) {
+            this.cart.orElse(new Cart()).items().add(item);
+        }
+    }
+
     @HubProcess("packer")
     record Packer(ChildContext<Cart> child) implements MessageReceiver<Cart> {
         @Override
@@ -237,7 +275,7 @@ class ValueLossClusterTest {
     }
 
     @EnableAutoConfiguration
-    @Import({ TillEntity.class, Packer.class })
+    @Import({ TillEntity.class, ShopperEntity.class, Packer.class })
     static class Application {
 
     }

@@ -43,7 +43,9 @@ class EntitySimulationTest {
             "rolled-back change", Mutant.ROLLBACK_KEEPS_STATE, "rolled-back change", Mutant.SAVEPOINT_IGNORED,
             "rolled-back change", Mutant.INNER_COMMITS_OUTER, "state and SQL disagree", Mutant.KEY_NOT_COMMITTED,
             "took effect twice", Mutant.MESSAGE_NOT_CONSUMED, "took effect twice", Mutant.COMMIT_NOT_ADOPTED,
-            "state and SQL disagree", Mutant.PIPELINE_NOT_WRITTEN, "a reply contradicts");
+            "state and SQL disagree", Mutant.PIPELINE_NOT_WRITTEN, "a reply contradicts",
+            Mutant.CONSUMED_BEFORE_COMPLETION, "messages of request", Mutant.COMMITTED_PART_REPEATED,
+            "took effect twice");
 
     @Test
     void stateSqlKeysAndMessagesCommitTogether() {

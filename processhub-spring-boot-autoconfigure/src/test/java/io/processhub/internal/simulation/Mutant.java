@@ -140,11 +140,17 @@ enum Mutant {
     /** Alarms: the store does not index the alarm, so a passivated entity never wakes. */
     ALARM_NOT_INDEXED(RunKind.ENTITIES, "StateEnvelope", Change.NO, "alarmOf"),
 
-    /** Rollback: a business exception commits the changes before it. */
-    FAILED_CALL_COMMITS(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "dropPending"),
+    /** Rollback: an inner transaction commits the changes of a method that then fails. */
+    FAILED_CALL_COMMITS(RunKind.TRANSACTIONS, "CallTransaction", Change.YES, "isMethodsOwn"),
+
+    /** Commit: a message or an alarm is consumed before its work has completed. */
+    CONSUMED_BEFORE_COMPLETION(RunKind.TRANSACTIONS, "CallTransaction", Change.YES, "isComplete"),
+
+    /** Commit: a retry with the same key repeats an inner transaction. */
+    COMMITTED_PART_REPEATED(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "hasLeftWork"),
 
     /** Rollback: the state survives the rollback of the application's transaction. */
-    ROLLBACK_KEEPS_STATE(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "rolledBack"),
+    ROLLBACK_KEEPS_STATE(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "restore"),
 
     /** Rollback: the state survives a rollback to a savepoint. */
     SAVEPOINT_IGNORED(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "rollBackTo"),

@@ -5,20 +5,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.state.CallTransaction;
-import io.processhub.internal.state.CallTransaction.Trigger;
+import io.processhub.internal.state.Changes;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.store.Attachments;
@@ -29,6 +31,8 @@ import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.transaction.CallTransaction;
+import io.processhub.internal.transaction.CallTransaction.Trigger;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +45,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * <p>
  * A state is a list of unique entries. Request {@code 7} adds {@code r7} and sends
  * {@code m7}, whose compensation is {@code c7}. An entry with a {@code +} also has an SQL
- * row, and {@code x} is only ever added by work that is rolled back.
+ * row, and {@code x} is only ever added by work that is rolled back. An entry that begins
+ * with {@code p} is a part that a call commits before it completes, and {@code a7} is the
+ * work of an alarm.
  */
 final class TransactionRun {
 
@@ -66,6 +72,10 @@ final class TransactionRun {
      * them.
      */
     private final List<StoredMessage> read = new ArrayList<>();
+
+    private final Set<Instant> alarms = new HashSet<>();
+
+    private int sequence;
 
     private StoredState row = new StoredState(0, 0, 0, null);
 
@@ -102,7 +112,8 @@ final class TransactionRun {
             this.instances.removeFirst();
         }
         Instance instance = this.instances.get(any(this.instances.size()));
-        switch (any(5)) {
+        switch (any(6)) {
+            case 3 -> instance.wake();
             case 0 -> instance.flush();
             case 1 -> pending().stream().findFirst().ifPresent(this.read::add);
             case 2 -> {
@@ -123,7 +134,7 @@ final class TransactionRun {
     }
 
     private List<String> entries() {
-        return List.of(text(this.row.bytes()).split(" ", -1));
+        return List.of(text(StateEnvelope.decode(this.row.bytes()).state()).split(" ", -1));
     }
 
     private boolean apply(List<MessageChange> changes) {
@@ -148,10 +159,20 @@ final class TransactionRun {
         List<String> effects = entries.stream()
             .map((entry) -> entry.replace("+", ""))
             .collect(Collectors.toCollection(ArrayList::new));
-        pending().forEach((message) -> effects.add(message.call().args()));
+        this.messages.values()
+            .stream()
+            .filter((message) -> message.status() != StoredMessage.Status.COMPENSATED)
+            .forEach((message) -> effects.add(message.call().args()));
+        this.sqlRows.stream().filter((sql) -> !sql.endsWith("+")).forEach(effects::add);
+        if (StateEnvelope.alarmOf(this.row.bytes()) instanceof Instant alarm) {
+            this.alarms.add(alarm);
+            effects.add("a" + alarm.toEpochMilli());
+        }
+        assertThat(this.alarms).as("an alarm was lost")
+            .allMatch((alarm) -> effects.contains("a" + alarm.toEpochMilli()));
         assertThat(effects).as("a call took effect twice").doesNotHaveDuplicates();
         assertThat(entries.stream().filter((entry) -> entry.endsWith("+")).toList()).as("state and SQL disagree")
-            .isEqualTo(this.sqlRows);
+            .isEqualTo(this.sqlRows.stream().filter((sql) -> sql.endsWith("+")).toList());
         for (int i = 0; i < REQUESTS; i++) {
             boolean applied = effects.contains("r" + i);
             assertThat(Stream.of("m" + i, "c" + i).filter(effects::contains).count()).as("messages of request %d", i)
@@ -180,7 +201,7 @@ final class TransactionRun {
             this.run.row = Objects.requireNonNull(StateRows
                 .applyToEntity(new StateCommand.Open(new StateClaim(KEY, 0, this.epoch)), this.run.row, this.writer));
             this.version = this.run.row.version();
-            this.journal = new StateJournal(this.run.row.bytes(), Duration.ofDays(1), () -> true);
+            this.journal = new StateJournal(this.run.row.bytes(), Duration.ofDays(1));
         }
 
         private boolean isAlive() {
@@ -195,13 +216,15 @@ final class TransactionRun {
         }
 
         private boolean store(long attempt, byte @Nullable [] content, Attachments attachments, List<String> sql) {
-            StoredState next = new StoredState(0, this.epoch, attempt, StateEnvelope.decode(content).state());
+            StoredState next = new StoredState(0, this.epoch, attempt, content);
             if (StateRows.applyToEntity(new StateCommand.Save(KEY, next), this.run.row, this.writer) != next
                     || !apply(attachments.messages())) {
                 return false;
             }
             this.run.row = next;
             this.run.keys.putAll(attachments.receipts());
+            // A key is removed by making it expire.
+            this.run.keys.values().removeIf((receipt) -> receipt.receivedAt() == 0);
             this.run.sqlRows.addAll(sql);
             audit();
             return true;
@@ -242,7 +265,9 @@ final class TransactionRun {
                 this.journal.release(call);
             }
             else {
-                reply = text(((Admission.Replay) admission).reply());
+                // A stored failure, like a key without a reply, is final.
+                reply = (admission instanceof Admission.Replay replay)
+                        ? text(replay.reply()).replace("failed", "partial") : "partial";
             }
             if (!reply.equals("failed")) {
                 this.waiting.add(() -> {
@@ -265,32 +290,126 @@ final class TransactionRun {
                     bytes(text((call.state() != null) ? call.state().value() : this.journal.state()) + " " + entry));
         }
 
+        void wake() {
+            if (flush() && this.journal.alarm() instanceof Instant due) {
+                execute(new Trigger.Alarm(due), "a" + due.toEpochMilli());
+            }
+        }
+
         private String execute(Trigger trigger, String entry) {
             CallTransaction call = new CallTransaction(KEY);
             call.triggeredBy(trigger);
             String outcome = List.of("done", "done", "done", "failed", "refused").get(any(5));
-            boolean transactional = any(2) == 0;
-            if (transactional) {
-                call.begin(null);
+            boolean succeeds = outcome.equals("done");
+            if (any(4) == 0) {
+                undoToSavepoint(call);
             }
-            append(call, !outcome.equals("done") ? "x" : transactional ? entry + "+" : entry);
-            if (entry.startsWith("r")) {
-                call.add(new MessageChange.Send(message(entry.substring(1))));
+            if (!succeeds && any(4) == 0) {
+                call.delete();
             }
-            runInnerTransaction(call, transactional);
-            if (transactional && outcome.equals("done")) {
-                call.returned(bytes(outcome));
-                outcome = commitScope(call, List.of(entry + "+")) ? outcome : "failed";
-            }
-            else if (transactional) {
-                call.rolledBack();
-            }
-            CallTransaction.Changes rest = outcome.equals("done") ? call.finish(bytes(outcome))
-                    : call.fail(bytes(outcome), outcome.equals("failed"));
-            if (!rest.isEmpty()) {
-                this.journal.apply(rest);
-            }
+            // Unlike a key or a message, an alarm repeats its committed parts.
+            String part = "p" + entry + ((trigger instanceof Trigger.Alarm) ? "-" + this.run.sequence++ : "");
+            boolean intact = switch (any(8)) {
+                case 0, 1, 2 -> runTransactionally(call, entry, succeeds);
+                case 3 -> {
+                    work(call, entry, succeeds ? entry : "x");
+                    call.begin();
+                    yield commitScope(call, List.of(part));
+                }
+                case 4 -> {
+                    call.begin();
+                    append(call, part + "+");
+                    yield commitScope(call, List.of(part + "+")) && work(call, entry, succeeds ? entry : "x");
+                }
+                case 5 -> suspend(call, part) && work(call, entry, succeeds ? entry : "x");
+                default -> work(call, entry, succeeds ? entry : "x");
+            };
+            // A callback may also throw after the method's own transaction has committed.
+            outcome = (intact && any(10) > 0) ? outcome : "failed";
+            stage(outcome.equals("done") ? call.finish(bytes(outcome))
+                    : call.fail(bytes(outcome), outcome.equals("refused"), outcome));
             return outcome;
+        }
+
+        private void stage(Changes changes) {
+            if (!changes.isEmpty()) {
+                this.journal.apply(changes);
+            }
+        }
+
+        private boolean runTransactionally(CallTransaction call, String entry, boolean succeeds) {
+            call.begin();
+            work(call, entry, succeeds ? entry + "+" : "x");
+            undoToSavepoint(call);
+            call.setSuspended(true);
+            attemptChange(call);
+            call.begin();
+            attemptChange(call);
+            commitScope(call, List.of());
+            call.setSuspended(false);
+            if (!succeeds) {
+                call.scopeRolledBack();
+                return true;
+            }
+            call.returned(bytes("done"), true);
+            return commitScope(call, List.of(entry + "+"));
+        }
+
+        /** Return an incomplete future, possibly from a transactional method. */
+        private boolean suspend(CallTransaction call, String part) {
+            int kind = any(3);
+            if (kind == 0) {
+                append(call, part + "+");
+                call.begin();
+                call.returned(null, false);
+                if (!commitScope(call, List.of(part + "+"))) {
+                    return false;
+                }
+            }
+            stage(call.suspend());
+            if (kind == 1) {
+                CallTransaction otherThread = new CallTransaction(KEY);
+                append(otherThread, part);
+                stage(otherThread.finish(null));
+                call.changedMeanwhile();
+            }
+            return flush();
+        }
+
+        private boolean work(CallTransaction call, String name, String entry) {
+            append(call, entry);
+            if (name.startsWith("r")) {
+                call.add(new MessageChange.Send(message(name.substring(1))));
+            }
+            if ((this.journal.alarm() == null || name.startsWith("a")) && any(3) == 0) {
+                call.setAlarm(Instant.ofEpochMilli(this.run.sequence++));
+            }
+            call.begin();
+            if (any(2) == 0) {
+                call.restrict("it is on another database");
+                attemptChange(call);
+                return commitScope(call, List.of());
+            }
+            attemptChange(call);
+            call.scopeRolledBack();
+            return true;
+        }
+
+        private void undoToSavepoint(CallTransaction call) {
+            call.savepoint(this);
+            append(call, "x");
+            call.rollBackTo(this);
+        }
+
+        /** Make changes that must be rejected or rolled back. */
+        private void attemptChange(CallTransaction call) {
+            try {
+                call.add(new MessageChange.Cancel("none"));
+                append(call, "x");
+            }
+            catch (ChildStateException ex) {
+                assertThat(ex).hasMessageContaining("cannot be part of");
+            }
         }
 
         private static StoredMessage message(String number) {
@@ -300,32 +419,14 @@ final class TransactionRun {
                     "{}", 0, 0, StoredMessage.Status.PENDING, 0, null);
         }
 
-        private void runInnerTransaction(CallTransaction call, boolean transactional) {
-            int kind = any(4);
-            if (kind == 0 && transactional) {
-                call.savepoint(this);
-                append(call, "x");
-                call.rollBackTo(this);
-            }
-            else if (kind == 0) {
-                call.begin(null);
-                append(call, "x");
-                call.rolledBack();
-            }
-            else if (kind == 1 && transactional) {
-                call.begin(null);
-                commitScope(call, List.of());
-            }
-        }
-
         /**
          * End an application transaction as {@code TransactionParticipant} does, and
          * return whether it has committed.
          */
         private boolean commitScope(CallTransaction call, List<String> sql) {
-            CallTransaction.Changes changes = call.prepare(false);
+            Changes changes = call.prepare();
             boolean committed = flush();
-            if (committed && !changes.isEmpty()) {
+            if (committed && !(changes.isEmpty() && sql.isEmpty())) {
                 StateJournal.Write write = this.journal.preview(changes);
                 committed = commit(write.bytes(), write.attachments(), sql);
                 if (committed) {
@@ -335,10 +436,10 @@ final class TransactionRun {
                         && (committed || store(this.version, this.run.row.bytes(), Attachments.NONE, List.of())));
             }
             if (committed) {
-                call.committed();
+                call.scopeCommitted(false);
             }
             else {
-                call.rolledBack();
+                call.scopeRolledBack();
             }
             return committed;
         }

@@ -1,7 +1,9 @@
 package io.processhub.internal.transaction;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
@@ -28,7 +30,11 @@ public final class AccountCluster implements AutoCloseable {
     private final ClusterTestKit kit;
 
     public AccountCluster(String url, String... properties) {
-        this.kit = ClusterTestKit.of(Accounts.class)
+        this(url, List.of(Accounts.class), properties);
+    }
+
+    public AccountCluster(String url, List<Class<?>> sources, String... properties) {
+        this.kit = ClusterTestKit.of(sources.toArray(Class<?>[]::new))
             .clock(this.clock)
             .properties("spring.datasource.url=" + url, "spring.datasource.hikari.maximum-pool-size=4",
                     "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
@@ -61,6 +67,14 @@ public final class AccountCluster implements AutoCloseable {
 
     public JdbcTemplate jdbc() {
         return bean(JdbcTemplate.class);
+    }
+
+    /** Advance the clock until a condition holds, so that retries fall due. */
+    public void advanceUntil(Callable<Boolean> condition) {
+        await().until(() -> {
+            this.clock.advance(Duration.ofSeconds(1));
+            return condition.call();
+        });
     }
 
     public Handle create(String type) {
@@ -98,6 +112,18 @@ public final class AccountCluster implements AutoCloseable {
             return this.cluster.hub()
                 .client(Accounts.Account.class, this.id,
                         options.withDeclaredExceptions().withTimeout(TestApplications.LONG));
+        }
+
+        public AdvisedAccounts.Api advised(CallOptions options) {
+            return this.cluster.hub()
+                .client(AdvisedAccounts.Api.class, this.id,
+                        options.withDeclaredExceptions().withTimeout(TestApplications.LONG));
+        }
+
+        /** Return the status of each stored message to this child. */
+        public List<String> inbox() {
+            return this.cluster.jdbc()
+                .queryForList("select status from PROCESSHUB_MESSAGE where receiver = ?", String.class, this.id);
         }
 
         public HubMessage message(Accounts.Script script) {

@@ -112,6 +112,10 @@ public class Accounts {
             return this.child;
         }
 
+        public PlatformTransactionManager manager() {
+            return this.env.manager();
+        }
+
         public JdbcTemplate jdbc() {
             return this.env.jdbc();
         }

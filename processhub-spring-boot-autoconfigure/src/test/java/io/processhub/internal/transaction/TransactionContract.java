@@ -376,11 +376,10 @@ abstract class TransactionContract {
     }
 
     @Test
-    void rejectionAfterARepositorysOwnCommitIsNotReportedAsABusinessException() {
+    void rejectionAfterACommittedChangeIsNotReportedAsABusinessException() {
         Handle account = this.cluster.create("durable");
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> account.call().plain(script((a) -> {
-            a.add(1);
-            a.transaction(Propagation.REQUIRED, (_) -> a.insert(1));
+            a.transaction(Propagation.REQUIRED, (_) -> a.book(1));
             throw new Refused();
         }))).withMessageContaining("already committed");
         account.assertBooked(1L);

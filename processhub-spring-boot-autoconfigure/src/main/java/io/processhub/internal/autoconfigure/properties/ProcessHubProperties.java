@@ -15,7 +15,7 @@ import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.store.StateStore;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.synchronization.Gossip;
 import io.processhub.synchronization.PubSub;
@@ -122,7 +122,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      * Return the configuration for saving the state of children.
      * @throws InvalidConfigurationPropertyValueException if a property is invalid
      */
-    public StateSettings toKeeping(StateStore store, StateSerializer serializer, InstantSource clock) {
+    public StateSettings toKeeping(HubStores store, StateSerializer serializer, InstantSource clock) {
         HandoverSettings handover = PropertyValidation.under("processhub.migration.hot-swap", this.migration::handover);
         MessageSettings limits = PropertyValidation.under("processhub.messages", this.messages::toSettings);
         return PropertyValidation.under("processhub",

@@ -22,6 +22,7 @@ import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.Lineage;
+import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCommand;
 import io.processhub.internal.store.StateCopy;
@@ -32,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link StateStore} that is backed by a Hazelcast map with one entry per child.
- * Commands for children that move at the same time are batched. Backups, and retries
- * after a rejection by split-brain protection, work as in {@link HazelcastRegistryMap}.
+ * Commands for children that move at the same time are batched. Backups work as in
+ * {@link HazelcastRegistryMap}.
  */
-public final class HazelcastStateStore implements StateStore {
+public final class HazelcastStateStore implements ReplicatedStateStore {
 
     /**
      * How long to wait for the response to a batch before sending the next batch anyway.
@@ -173,17 +174,7 @@ public final class HazelcastStateStore implements StateStore {
 
     private <T> CompletionStage<T> submit(StateCommand command, boolean strict,
             Function<@Nullable StateCopy, T> reading) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        try {
-            StateQueue<StateCommand, StateCopy> queue = queue(command.key(), strict);
-            RejectedWriteRetry.of(this.hazelcast)
-                .tryAgain(answer, () -> queue.send(command).thenApply(reading),
-                        (state, failure) -> pass(state, failure, answer));
-        }
-        catch (RuntimeException ex) {
-            answer.completeExceptionally(ex);
-        }
-        return answer;
+        return queue(command.key(), strict).send(command).thenApply(reading);
     }
 
     private StateQueue<StateCommand, StateCopy> queue(ChildKey child, boolean strict) {
@@ -202,10 +193,9 @@ public final class HazelcastStateStore implements StateStore {
     }
 
     /**
-     * Repair the backup if it did not acknowledge a write, and convert the failure to a
-     * {@link TimeoutException}, the only one that {@link StateQueue} does not retry. A
-     * retry would change nothing in the map, so it would report success without reaching
-     * the backup.
+     * Repair the backup if it did not acknowledge a write. The writer retries under a new
+     * version, because the same one would change nothing in the map and so succeed
+     * without reaching the backup.
      */
     private @Nullable Throwable handleMissedBackup(List<StateCommand> commands, @Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {

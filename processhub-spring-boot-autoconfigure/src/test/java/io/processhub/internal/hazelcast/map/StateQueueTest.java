@@ -109,10 +109,12 @@ class StateQueueTest {
     }
 
     @Test
-    void failingCommandDoesNotFailRestOfBatch() {
+    void failingCommandDoesNotFailTheRetriesOfItsBatch() {
         this.queue.send(save("a"));
-        CompletableFuture<StoredState> good = this.queue.send(save("good"));
-        CompletableFuture<StoredState> bad = this.queue.send(save("bad"));
+        CompletableFuture<StoredState> good = this.queue.send(save("good"))
+            .exceptionallyCompose((_) -> this.queue.send(save("good")));
+        CompletableFuture<StoredState> bad = this.queue.send(save("bad"))
+            .exceptionallyCompose((_) -> this.queue.send(save("bad")));
         respond(0);
         this.responses.get(1).completeExceptionally(new IllegalStateException("one of them"));
         assertThat(this.batches.stream().map(List::size)).containsExactly(1, 2, 1, 1);

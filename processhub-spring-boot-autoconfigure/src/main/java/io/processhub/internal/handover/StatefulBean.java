@@ -1,4 +1,4 @@
-package io.processhub.internal.transaction;
+package io.processhub.internal.handover;
 
 import java.time.Duration;
 import java.util.Arrays;
@@ -17,8 +17,8 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogText;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.state.HandoverType;
 import io.processhub.internal.state.StateCodec;
+import io.processhub.internal.state.StateOwner;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,7 +27,7 @@ import org.slf4j.Logger;
  * Converts the state of a {@link Handover} bean to and from bytes. Also applies a timeout
  * to the bean's callbacks during a move. This class is as thread-safe as the bean.
  */
-final class StatefulBean {
+public final class StatefulBean {
 
     private static final Logger log = EscapingLogger.of(StatefulBean.class);
 
@@ -153,16 +153,16 @@ final class StatefulBean {
     }
 
     /** Warm up the serializer, which is slow for the first state of a type. */
-    void prepare() {
+    public void prepare() {
         this.bytes.prepare(this.type.state());
     }
 
-    boolean isPrepared() {
+    public boolean isPrepared() {
         return this.bytes.isPrepared(this.type.state());
     }
 
     /** Return whether the bean overrides {@link Handover#readyToMove()}. */
-    boolean checksReadiness() {
+    public boolean checksReadiness() {
         return this.type.checksReadiness();
     }
 
@@ -176,9 +176,10 @@ final class StatefulBean {
      * ready.
      * @return the reason why the child cannot move, or {@code null} if it can
      */
-    @Nullable String notReadyReason() throws InterruptedException {
+    public @Nullable String notReadyReason() throws InterruptedException {
         try {
-            return callWithTimeout("readyToMove", this.bean::readyToMove) ? null : "it is not ready to move";
+            return (!checksReadiness() || callWithTimeout("readyToMove", this.bean::readyToMove)) ? null
+                    : "it is not ready to move";
         }
         catch (ChildStateException ex) {
             return ex.getMessage();

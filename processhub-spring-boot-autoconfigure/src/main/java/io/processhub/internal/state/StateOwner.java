@@ -1,4 +1,4 @@
-package io.processhub.internal.transaction;
+package io.processhub.internal.state;
 
 /**
  * The instance of a child that reads and writes a state. Implementations are thread-safe.

@@ -1,4 +1,4 @@
-package io.processhub.internal.state;
+package io.processhub.internal.handover;
 
 import java.lang.reflect.Type;
 import java.util.Arrays;

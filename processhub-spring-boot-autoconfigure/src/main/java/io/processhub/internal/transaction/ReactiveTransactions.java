@@ -1,4 +1,4 @@
-package io.processhub.internal.message;
+package io.processhub.internal.transaction;
 
 import java.util.function.BooleanSupplier;
 
@@ -19,10 +19,10 @@ import org.springframework.transaction.reactive.TransactionContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * Rejects messages within a reactive transaction, which the hub's JDBC writes cannot
- * join. Such a transaction is held in the subscriber's context, which {@code send} cannot
- * see. Reactor hooks therefore mark a thread while it runs an operator or a task of a
- * transaction.
+ * Rejects messages and state changes within a reactive transaction, which the hub's JDBC
+ * writes cannot join. Such a transaction is held in the subscriber's context, which
+ * {@code send} cannot see. Reactor hooks therefore mark a thread while it runs an
+ * operator or a task of a transaction.
  */
 public final class ReactiveTransactions {
 
@@ -44,10 +44,10 @@ public final class ReactiveTransactions {
         }
     }
 
-    static void requireNone() {
+    public static void requireNone() {
         if (OPEN.isBound() && OPEN.get().getAsBoolean()) {
             throw new ProcessHubException(
-                    "The message cannot be part of the current reactive transaction, so a rollback would not undo it. Send or cancel it after that transaction, or use a JDBC or JPA transaction on the hub's database instead.");
+                    "The message or change cannot be part of the current reactive transaction, so a rollback would not undo it. Make it after that transaction, or use a JDBC or JPA transaction on the hub's database instead.");
         }
     }
 

@@ -1,9 +1,8 @@
-package io.processhub.internal.message;
+package io.processhub.internal.transaction;
 
 import java.util.ArrayList;
 import java.util.List;
 
-import io.processhub.internal.transaction.TransactionParticipant;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -96,7 +95,7 @@ public final class ThreadTransactions implements BeanPostProcessor, TransactionE
     /**
      * Return whether the innermost transaction is open and has a manager that is tracked.
      */
-    static boolean isTracked() {
+    public static boolean isTracked() {
         Frame frame = innermost();
         return frame != null && frame.isCurrent() && !frame.ended;
     }
@@ -104,7 +103,7 @@ public final class ThreadTransactions implements BeanPostProcessor, TransactionE
     /**
      * Return the resources of the innermost transaction, or {@code null} if none is open.
      */
-    static @Nullable List<Object> resources() {
+    public static @Nullable List<Object> resources() {
         Frame frame = innermost();
         if (frame != null && frame.isCurrent()) {
             return frame.ended ? null : frame.own;

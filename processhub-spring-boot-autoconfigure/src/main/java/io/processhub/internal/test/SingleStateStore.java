@@ -1,9 +1,12 @@
-package io.processhub.internal.store;
+package io.processhub.internal.test;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.store.StateStore;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 

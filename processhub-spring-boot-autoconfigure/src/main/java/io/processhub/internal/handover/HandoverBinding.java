@@ -1,0 +1,209 @@
+package io.processhub.internal.handover;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
+import io.processhub.Handover;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.state.CheckpointWriter;
+import io.processhub.internal.state.ChildState;
+import io.processhub.internal.state.ChildState.Access;
+import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.state.StateOwner;
+import io.processhub.internal.transaction.UnitOfWork;
+import io.processhub.internal.type.ChildTypes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Restores, checkpoints and hands over the fields of a {@link Handover}. Thread-safe. */
+public final class HandoverBinding extends AlarmBinding {
+
+    private static final Logger log = EscapingLogger.of(HandoverBinding.class);
+
+    private final StatefulBean bean;
+
+    private final StateOwner owner;
+
+    private final boolean hasRun;
+
+    public HandoverBinding(Child child, ChildState state, ChildTypes.Instance built, StateOwner owner) {
+        super(child, state);
+        this.owner = owner;
+        this.hasRun = built.hasRun();
+        this.bean = new StatefulBean(key(), (Handover<?>) built.bean(), built, child.checkpoints().bytes(), limit(),
+                owner);
+    }
+
+    public StatefulBean bean() {
+        return this.bean;
+    }
+
+    /** Return whether a {@code run} method uses the bean while calls execute. */
+    boolean hasRun() {
+        return this.hasRun;
+    }
+
+    Duration limit() {
+        return child().checkpoints().handover().dataWait();
+    }
+
+    /** Import the stored state into the bean, and return whether there was one. */
+    public boolean restore() {
+        byte[] stored = state().read(StateJournal::state);
+        byte[] restored = (stored != null) ? this.bean.restore(stored) : null;
+        state().change((journal) -> journal.loaded(restored));
+        return restored != null;
+    }
+
+    /**
+     * Remember the state of an activated child, so that it is not written unless it
+     * changes.
+     */
+    public void recordInitial() {
+        byte[] initial = this.bean.snapshot();
+        state().change((journal) -> journal.loaded(initial));
+    }
+
+    /**
+     * Save a checkpoint asynchronously, unless it would overwrite a state that was handed
+     * over.
+     */
+    public void checkpoint(Object value) {
+        byte[] bytes = encode(value, false);
+        // A checkpoint is not written without a lease, but the child can use it if it
+        // restarts on this member.
+        if (this.owner.holdsClaim() || !state().isSuperseded()) {
+            state().write((journal) -> state().isWritable() ? journal.checkpoint(bytes) : null);
+        }
+    }
+
+    /** Save a state with a confirmed write. */
+    public void save(Object value) {
+        if (UnitOfWork.isInSpringTransaction()) {
+            child().checkpoints()
+                .warnOnce(child().type(),
+                        "Child {} called save within a Spring transaction, but the saved state is not part of that transaction and survives its rollback. Replace Handover with a State constructor parameter, which continues from the stored state.",
+                        key());
+        }
+        byte[] bytes = encode(value, true);
+        commit((journal) -> journal.save(bytes));
+    }
+
+    private byte[] encode(Object value, boolean confirmed) {
+        try {
+            return this.bean.write(value);
+        }
+        catch (ChildStateException ex) {
+            child().checkpoints().refused();
+            if (confirmed) {
+                // The bean's fields probably contain the change that could not be saved.
+                state().abandon(String.valueOf(ex.getMessage()));
+            }
+            throw ex;
+        }
+    }
+
+    /** Export an entity's state, and queue it for writing if it has unsaved changes. */
+    public void export() {
+        if (state().isWritable() && this.owner.holdsClaim()) {
+            long before = state().read(StateJournal::changes);
+            byte[] bytes = this.bean.exportIfAny();
+            // A concurrent call may have changed the state during the export.
+            state().write(
+                    (journal) -> (state().isWritable() && journal.changes() == before) ? journal.export(bytes) : null);
+        }
+    }
+
+    @Override
+    public void writeUnsaved() {
+        export();
+        super.writeUnsaved();
+    }
+
+    /**
+     * Block further writes, and return whether the bean's fields are the child's state.
+     */
+    private boolean seal() {
+        state().setAccess(Access.SEALED);
+        return state().access() == Access.SEALED && !isAbandoned();
+    }
+
+    /**
+     * Export the state and wait until it is written and backed up.
+     * @throws InterruptedException if the child has to stop
+     */
+    public Result handOver() throws InterruptedException {
+        if (!seal()) {
+            return new Result(0, null);
+        }
+        boolean done = false;
+        long begin = System.nanoTime();
+        try {
+            byte[] bytes = this.bean.export();
+            if (row() != null) {
+                // A row's idempotency keys are attached to the write, instead of being
+                // part of the bytes.
+                state().write((journal) -> journal.export(bytes));
+            }
+            byte[] changed = state().read((journal) -> journal.export(bytes));
+            Duration left = limit().minusNanos(System.nanoTime() - begin);
+            CheckpointWriter writer = state().writer();
+            done = (changed != null) ? writer.putAndAwait(changed, left)
+                    : writer.awaitWritten(left) && writer.awaitVerified(left);
+            return new Result(bytes.length,
+                    done ? null : "the state was not written within " + limit().toMillis() + " ms");
+        }
+        catch (ChildStateException ex) {
+            return new Result(0, String.valueOf(ex.getMessage()));
+        }
+        finally {
+            state().setAccess(done ? Access.SEALED : Access.OPEN);
+        }
+    }
+
+    /**
+     * The result of a handover.
+     *
+     * @param bytes the size of the state, or 0 if there is none
+     * @param problem the reason for the failure, or {@code null} if the handover
+     * succeeded
+     */
+    public record Result(int bytes, @Nullable String problem) {
+    }
+
+    /**
+     * Export the state of the instance that stops after a partition, so that the
+     * surviving one can merge it. Does nothing unless the bean overrides
+     * {@link Handover#merge}.
+     */
+    public void offer(BiConsumer<ChildKey, byte[]> offers) {
+        if (!this.bean.merges() || !seal()) {
+            return;
+        }
+        Thread.interrupted();
+        try {
+            byte[] exported = this.bean.export();
+            // Merging would bring back the state of a deleted entity or a stopped child.
+            CompletableFuture<Boolean> ended = state().writer().isEndedElsewhere().toCompletableFuture();
+            if (!(ChildTraits.of(key()).stateOutlivesRecord() ? ended : ended.exceptionally((_) -> false)).join()) {
+                offers.accept(key(), exported);
+            }
+        }
+        catch (RuntimeException | InterruptedException ex) {
+            log.warn("Failed to export the state of the duplicate instance of child {}; its state is lost: {}", key(),
+                    FailureText.of(ex));
+        }
+    }
+
+    /** Merge the state of a stopped instance into the bean, and checkpoint the result. */
+    public void merge(byte[] theirs) {
+        checkpoint(this.bean.merge(theirs));
+        log.info("Child {} merged the state of its stopped duplicate instance.", key());
+    }
+
+}

@@ -1,0 +1,89 @@
+package io.processhub.internal.mailbox;
+
+import io.processhub.ChildCallException.Reason;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.state.ChildState;
+import io.processhub.internal.transaction.CallTransaction;
+import io.processhub.internal.transaction.CallTransaction.Committed;
+import io.processhub.internal.transaction.UnitOfWork;
+import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.DeclaredExceptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the unit of one call, and converts the method's return value or exception into the
+ * result for the caller. It holds no reference to the arguments of a direct call, so that
+ * they can be garbage collected.
+ *
+ * @param keyed whether the result is stored with an idempotency key
+ * @param expectsDeclared whether the caller receives business exceptions as they are
+ */
+record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.@Nullable Target target, ValueJson json,
+        boolean keyed, boolean expectsDeclared, @Nullable MessageAttempt message) {
+
+    /** Begins the description of a failure that has left a commit. */
+    static final String AFTER_COMMIT = "the call failed after a commit: ";
+
+    CallResult resultOf(@Nullable Object value) {
+        CallResult result = (this.target == null || this.message != null) ? new CallResult.Shared(null)
+                : CallResult.of(value, this.target.reply(), this.json);
+        return (result instanceof CallResult.Failed(CallMessage.Failure failure) && this.unit.hasState())
+                ? CallResult.Failed.of(failure.reason(), AFTER_COMMIT + failure.text()) : result;
+    }
+
+    byte @Nullable [] encode(CallResult result) {
+        boolean stopped = result instanceof CallResult.Failed failed
+                && failed.failure().reason() == Reason.CHILD_STOPPED;
+        return (this.keyed && !stopped) ? ReplyGate.encode(result, this.json) : null;
+    }
+
+    /** Return whether ending the call may wait for the store. */
+    boolean mayWait() {
+        return this.keyed || this.message != null || this.unit.transaction().isDeleting()
+                || this.unit.child().state() instanceof ChildState state && state.isPending();
+    }
+
+    CallResult returned(@Nullable Object value) {
+        CallResult result = resultOf(value);
+        return this.gate.release(result, () -> this.unit.finish(encode(result)));
+    }
+
+    CallResult threw(Throwable thrown) {
+        Committed committed = this.unit.transaction().committed();
+        // A business exception would make the caller believe that the method has not
+        // changed the child.
+        String declared = (this.target == null
+                || committed.compareTo(Committed.CHANGES) >= 0 && !this.unit.isDetached()) ? null
+                        : DeclaredExceptions.write(thrown, DeclaredExceptions.of(this.target.method()), this.json);
+        if (declared == null || !this.expectsDeclared) {
+            CallFailures.log(this.unit.child().key(), this.method, thrown);
+            this.unit.child().recordError(this.method, thrown);
+        }
+        String text = switch (committed) {
+            case NOTHING -> "the call threw ";
+            case INDEPENDENT, SQL -> AFTER_COMMIT + "a transaction of the method was already committed when it threw ";
+            case CHANGES ->
+                AFTER_COMMIT + "changes to the child" + (this.unit.isDetached() ? ", possibly of other calls," : "")
+                        + " were already committed when the method threw ";
+            case EVERYTHING ->
+                AFTER_COMMIT + "the method's work was already committed when a callback or advice threw ";
+        };
+        return failed(new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW,
+                text + FailureText.withCauses(thrown), thrown.getClass().getName(), declared)));
+    }
+
+    CallResult failed(CallResult.Failed result) {
+        String cause = result.failure().text();
+        return this.gate.release(result, () -> {
+            this.unit.fail(encode(result), result.failure().exception() != null, cause);
+            CallTransaction.Progress progress = this.unit.transaction().progress();
+            if (this.message != null && progress != CallTransaction.Progress.NONE) {
+                this.message.end((progress == CallTransaction.Progress.COMPLETE) ? MessageAttempt.Verdict.DONE
+                        : MessageAttempt.Verdict.ABANDONED, cause);
+            }
+        });
+    }
+
+}

@@ -1,0 +1,358 @@
+package io.processhub.internal.state;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.store.ConditionalEntityStore;
+import io.processhub.internal.store.HubStores;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.store.StateRow;
+import io.processhub.internal.store.StateStore;
+import io.processhub.internal.store.TransactionalStore;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The loaded state of one instance of a child: its {@link StateJournal}, and its right to
+ * write that journal's changes.
+ * <p>
+ * This class is thread-safe. It guards the journal with the lock of the
+ * {@link CheckpointWriter}, so that writes reach the store in the order of the changes.
+ */
+public final class ChildState {
+
+    private static final Logger log = EscapingLogger.of(ChildState.class);
+
+    /** A database outage fails the writes of many children at once. */
+    private static final LogRateLimiter unconfirmed = new LogRateLimiter();
+
+    private final StateClaim claim;
+
+    private final StateStore store;
+
+    private final Checkpoints checkpoints;
+
+    private final StateOwner owner;
+
+    private final LongConsumer restart;
+
+    private final CheckpointWriter writer;
+
+    private final StateJournal journal;
+
+    private final @Nullable StateRow row;
+
+    private final KeyAdmission keys = new KeyAdmission(this);
+
+    private final AtomicBoolean abandoned = new AtomicBoolean();
+
+    private volatile Access access = Access.OPEN;
+
+    private volatile boolean superseded;
+
+    private volatile long flushedKeys;
+
+    /**
+     * Whether the instance may change its state. Only the first two values can be undone.
+     */
+    public enum Access {
+
+        OPEN,
+
+        /** The state is being handed over. */
+        SEALED,
+
+        /** The instance has ended, or its state has been deleted or replaced. */
+        CLOSED,
+
+        /**
+         * The instance is no longer the active replica. It keeps running even if a
+         * pending write is rejected.
+         */
+        STANDBY
+
+    }
+
+    ChildState(StateClaim claim, HubStores.Opened opened, Checkpoints checkpoints, StateOwner owner,
+            LongConsumer restart, boolean forRepair) {
+        this.claim = claim;
+        this.store = opened.store();
+        this.checkpoints = checkpoints;
+        this.owner = owner;
+        this.restart = restart;
+        this.writer = checkpoints.lane(claim, this.store);
+        this.writer.opened(opened.entry());
+        byte[] unwritten = this.writer.begin(opened.entry().version(), owner::holdsClaim, this::onSuperseded);
+        byte[] stored = (unwritten != null) ? unwritten : opened.entry().bytes();
+        TransactionalStore database = checkpoints.store().database();
+        this.row = (database != null && database.isInstalled() && this.store instanceof StateRow own) ? own : null;
+        this.journal = new StateJournal(forRepair ? StateEnvelope.salvage(stored).encode() : stored,
+                (database != null && this.row != null) ? database.keyRetention() : null);
+    }
+
+    public ChildKey key() {
+        return this.claim.key();
+    }
+
+    /** Return the state's row, if it supported transactions when it was opened. */
+    public @Nullable StateRow row() {
+        return this.row;
+    }
+
+    public KeyAdmission keys() {
+        return this.keys;
+    }
+
+    public CheckpointWriter writer() {
+        return this.writer;
+    }
+
+    public <T extends @Nullable Object> T read(Function<StateJournal, T> reader) {
+        synchronized (this.writer) {
+            return reader.apply(this.journal);
+        }
+    }
+
+    public void change(Consumer<StateJournal> change) {
+        synchronized (this.writer) {
+            change.accept(this.journal);
+        }
+    }
+
+    /**
+     * Change the journal. If the function returns bytes, write them in the background.
+     */
+    public void write(Function<StateJournal, byte @Nullable []> change) {
+        synchronized (this.writer) {
+            byte[] bytes = change.apply(this.journal);
+            if (bytes != null) {
+                this.writer.attach(this.journal.takeAttachments());
+                this.writer.put(bytes);
+            }
+        }
+    }
+
+    /**
+     * Record a change for the next confirmed write.
+     * @throws ChildStateException if this instance may no longer write
+     */
+    public void stage(Consumer<StateJournal> change) {
+        synchronized (this.writer) {
+            requireWritable();
+            change.accept(this.journal);
+            if (this.journal.isDeleted()) {
+                setAccess(Access.CLOSED);
+                this.writer.deleting();
+                flush();
+            }
+        }
+    }
+
+    private void requireWritable() {
+        if (!isWritable()) {
+            throw new ChildStateException(key(),
+                    "cannot be changed, because this instance is ending or is no longer the active replica", null);
+        }
+    }
+
+    public boolean isWritable() {
+        return this.access == Access.OPEN && !isAbandoned();
+    }
+
+    public Access access() {
+        return this.access;
+    }
+
+    public void setAccess(Access next) {
+        change((_) -> this.access = (this.access == Access.OPEN || this.access == Access.SEALED) ? next : this.access);
+    }
+
+    /** Return whether {@link #confirm()} would wait. */
+    public boolean isPending() {
+        return read((current) -> current.hasStaged() || this.writer.hasUnconfirmed());
+    }
+
+    /** Begin to write the staged changes, without waiting for the confirmation. */
+    public void flush() {
+        flush(false);
+    }
+
+    /**
+     * Queue the staged changes, and return whether the current thread has to send them.
+     */
+    private boolean flush(boolean inline) {
+        synchronized (this.writer) {
+            byte[] bytes = this.journal.takeStaged();
+            if (bytes == null) {
+                return false;
+            }
+            this.writer.attach(this.journal.takeAttachments());
+            this.flushedKeys = this.journal.keyCount();
+            return this.writer.putForConfirmation(bytes, inline);
+        }
+    }
+
+    /**
+     * Wait until the store has confirmed every change that has been staged so far.
+     * @throws ChildStateException if a change is not confirmed, in which case the child
+     * is restarted
+     */
+    public void confirm() {
+        confirm(null);
+    }
+
+    /**
+     * Confirm as {@link #confirm()} does, without waiting for changes that follow the
+     * given action.
+     */
+    public void confirm(@Nullable Runnable beforeWaiting) {
+        long keyCount = this.flushedKeys;
+        if (isPending()) {
+            boolean inline = flush(true);
+            keyCount = this.flushedKeys;
+            long awaited = this.writer.required();
+            if (inline) {
+                this.writer.sendInline();
+            }
+            Optional.ofNullable(beforeWaiting).ifPresent(Runnable::run);
+            String problem = this.writer.awaitConfirmation(awaited, this.checkpoints.entities().saveTimeout());
+            // Without the lease, another member may already have started the child
+            // without this write.
+            if (problem == null && !this.owner.holdsClaim()) {
+                problem = this.owner.hasLostLease() ? "the member lost its lease"
+                        : "the child was replaced by a new instance during the write";
+            }
+            if (problem != null) {
+                abandon(problem);
+                throw new ChildStateException(key(),
+                        "the write was not confirmed, so it may or may not be stored: " + problem, null);
+            }
+        }
+        this.keys.stored(keyCount);
+    }
+
+    /**
+     * Write changes in the application's transaction. Without changes, lock the row, so
+     * that a replaced instance cannot commit its SQL.
+     * @return receives whether the transaction has committed; {@code null} if it must not
+     * commit
+     */
+    public @Nullable Consumer<Boolean> writeIn(TransactionalStore.SharedTransaction transaction, Changes changes) {
+        StateRow own = Objects.requireNonNull(this.row);
+        if (!this.owner.holdsClaim()) {
+            abandon("the instance lost its claim or lease during a transaction");
+        }
+        requireWritable();
+        confirm();
+        if (changes.isEmpty()) {
+            return transaction.lock(own.key(), own.ownedUnder(this.claim.epoch())) ? (_) -> {
+            } : null;
+        }
+        StateJournal.Write content = read((current) -> current.preview(changes));
+        ConditionalEntityStore.Replace write = own.write(this.claim.epoch(), this.writer.reserveVersion(),
+                content.bytes());
+        return !transaction.write(new TransactionalStore.Commit(key(), write, content.attachments())) ? null
+                : (committed) -> {
+                    if (!committed) {
+                        revoke(write);
+                        return;
+                    }
+                    synchronized (this.writer) {
+                        this.journal.applyWritten(changes);
+                        this.keys.stored(this.journal.keyCount());
+                        this.writer.committed(write.entry().version(), content.bytes());
+                        setAccess(changes.deleted() ? Access.CLOSED : this.access);
+                    }
+                };
+    }
+
+    private void revoke(ConditionalEntityStore.Replace write) {
+        try {
+            if (!Objects.requireNonNull(this.checkpoints.store().database()).revoke(write)) {
+                abandon("its transaction failed during the commit, and may have been committed");
+            }
+        }
+        catch (RuntimeException ex) {
+            abandon("the outcome of its transaction is unknown: " + FailureText.withRoot(ex));
+        }
+    }
+
+    private void onSuperseded(long by) {
+        if (this.access != Access.STANDBY) {
+            this.superseded = true;
+            this.owner.fence();
+            this.checkpoints.fenced(this.claim, by);
+            this.restart.accept(by);
+        }
+    }
+
+    /** Return whether a newer claim owns the state. */
+    public boolean isSuperseded() {
+        return this.superseded;
+    }
+
+    /**
+     * Restart the child from its stored state. It gets a higher epoch, so the store
+     * rejects any write that is still in flight.
+     */
+    public void abandon(String problem) {
+        this.owner.fence();
+        if (this.abandoned.compareAndSet(false, true) && !this.superseded) {
+            String suppressed = unconfirmed.next(problem, System.nanoTime());
+            if (suppressed != null) {
+                log.warn("A write of child {} was not confirmed, so the child restarts from its stored state{}: {}",
+                        key(), suppressed, problem);
+            }
+            this.restart.accept(this.claim.epoch());
+        }
+    }
+
+    public boolean isAbandoned() {
+        return this.abandoned.get();
+    }
+
+    /**
+     * Wait until the last checkpoint is written, at most for
+     * {@link HandoverSettings#dataWait()}. An unwritten one is retained for the next
+     * instance on this member.
+     * @param inTransaction whether a thread of the child has a transaction open
+     */
+    public void end(BooleanSupplier inTransaction) {
+        if (this.access == Access.STANDBY) {
+            return;
+        }
+        flush();
+        if (!this.writer.flush(this.checkpoints.handover().dataWait()) && !isPending()) {
+            log.warn(
+                    "The last checkpoint of child {} was not written; it is lost unless the child restarts on this member.",
+                    key());
+        }
+        setAccess(Access.CLOSED);
+        if (isPending() || this.writer.hasAttachments() || inTransaction.getAsBoolean()) {
+            // The next instance must not start from an unconfirmed change.
+            abandon("the child ended before the store responded");
+        }
+        // Clear the interrupt so that it does not disturb the remaining cleanup.
+        Thread.interrupted();
+        this.checkpoints.retain(this.writer);
+    }
+
+    /** Remove the entry of a passivated entity if it is empty. A failure is harmless. */
+    public void removeIfEmpty(boolean keepsKeys) {
+        if (read((current) -> current.isEmpty() && !(keepsKeys && current.holdsKeys())) && !isPending()) {
+            this.store.delete(key(), this.claim.epoch()).handle((_, _) -> true).toCompletableFuture().join();
+        }
+    }
+
+}

@@ -1,0 +1,179 @@
+package io.processhub.internal.state;
+
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
+
+import io.processhub.ChildStateException;
+import io.processhub.StateLostEvent;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.store.HubStores;
+import io.processhub.internal.store.Lineage;
+import io.processhub.internal.store.ReplicatedStateStore;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateCopy;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** Loads the state of one instance of a child under one claim. Thread-safe. */
+public final class StateLoader {
+
+    private static final Logger log = EscapingLogger.of(StateLoader.class);
+
+    private final StateClaim claim;
+
+    private final Request request;
+
+    private final Checkpoints checkpoints;
+
+    private final StateOwner owner;
+
+    private final LongConsumer superseded;
+
+    /**
+     * Whether the child has run before but started without a state, and that has not been
+     * reported.
+     */
+    private final AtomicBoolean startedEmpty = new AtomicBoolean();
+
+    private volatile @Nullable CompletionStage<HubStores.Opened> prefetched;
+
+    private volatile @Nullable ChildState loaded;
+
+    /** The origin that a history gets if the store has no entry. */
+    private volatile long newOrigin;
+
+    /**
+     * What is known about the child.
+     *
+     * @param transactional whether it has a {@link io.processhub.State}
+     * @param stampsWrites whether a retention needs the time of each write
+     * @param resumed whether it has run before, so that a state is expected
+     * @param stoppedAt when it was last stopped, or 0
+     */
+    public record Request(String type, boolean transactional, boolean stampsWrites, boolean resumed, long stoppedAt) {
+    }
+
+    /**
+     * Create a loader. The store is not accessed yet.
+     * @param superseded restarts the child under a greater epoch than the given one
+     */
+    public StateLoader(StateClaim claim, Request request, Checkpoints checkpoints, StateOwner owner,
+            LongConsumer superseded) {
+        this.claim = claim;
+        this.request = request;
+        this.checkpoints = checkpoints;
+        this.owner = owner;
+        this.superseded = superseded;
+    }
+
+    /**
+     * Begin to load the state, and return a stage after which {@link #load} does not
+     * wait.
+     */
+    public CompletionStage<?> prefetch() {
+        CompletionStage<HubStores.Opened> opening = open();
+        this.prefetched = opening;
+        return opening;
+    }
+
+    private CompletionStage<HubStores.Opened> open() {
+        return CompletableFuture.completedFuture(this.checkpoints.store()).thenCompose((stores) -> {
+            Lineage lineage = stores.mapOf(this.request.type())
+                .newLineage(this.owner.needsLease())
+                .startedAs(this.request.resumed(), this.request.stoppedAt());
+            this.newOrigin = (this.newOrigin != 0) ? this.newOrigin : lineage.origin();
+            return stores.open(this.request.type(), this.claim.with(lineage), this.request.transactional());
+        });
+    }
+
+    private HubStores.Opened awaitOpened() throws InterruptedException {
+        long end = System.nanoTime() + this.checkpoints.entities().saveTimeout().toNanos();
+        for (int attempt = 1;; attempt++) {
+            try {
+                CompletionStage<HubStores.Opened> opening = Objects.requireNonNullElseGet(this.prefetched, this::open);
+                this.prefetched = null;
+                return opening.toCompletableFuture().get();
+            }
+            catch (ExecutionException ex) {
+                // An entity gives up, because its callers are waiting. The next call
+                // starts a new attempt.
+                boolean entity = ChildTraits.of(this.claim.key()).startsOnDemand();
+                if (entity && System.nanoTime() - end >= 0) {
+                    throw new ChildStateException(this.claim.key(), "could not be loaded", ex.getCause());
+                }
+                String suppressed = (!entity && attempt == 2)
+                        ? this.checkpoints.loadWarnings().next(this.request.type(), System.nanoTime()) : null;
+                if (suppressed != null) {
+                    log.warn("Child {} is waiting for its state, which could not be loaded; will retry{}: {}",
+                            this.claim.key(), suppressed, FailureText.withRoot(ex));
+                }
+            }
+            Thread.sleep(CheckpointWriter.retryDelay(attempt));
+        }
+    }
+
+    /**
+     * Return the state, loading it if necessary.
+     * @param forRepair whether to accept truncated bytes
+     * @throws InterruptedException if the child has to stop
+     * @throws ChildStateException if the state cannot be read or is owned by a newer
+     * claim
+     */
+    public ChildState load(boolean forRepair) throws InterruptedException {
+        ChildState state = this.loaded;
+        if (state != null) {
+            return state;
+        }
+        HubStores.Opened opened = awaitOpened();
+        StateCopy entry = opened.entry();
+        if (entry.epoch() != this.claim.epoch() || entry.startId() != this.claim.startId()) {
+            this.owner.fence();
+            this.checkpoints.fenced(this.claim, entry.epoch());
+            this.superseded.accept(entry.epoch());
+            throw new ChildStateException(this.claim.key(),
+                    "the state is owned by another claim with epoch " + entry.epoch(), null);
+        }
+        if (entry.discarded()) {
+            this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.CONFLICT);
+        }
+        state = new ChildState(this.claim, opened, this.checkpoints, this.owner, this.superseded, forRepair);
+        if (this.request.stampsWrites() && state.row() == null) {
+            state.change((journal) -> journal.stampWrites(this.checkpoints.entities().clock()::millis));
+        }
+        this.startedEmpty.set(this.request.resumed() && entry.bytes() == null && state.read(StateJournal::isEmpty)
+                && entry.lineage().origin() >= this.newOrigin);
+        reportLoss();
+        this.loaded = state;
+        return state;
+    }
+
+    public @Nullable ChildState loaded() {
+        return this.loaded;
+    }
+
+    private void reportLoss() {
+        if (this.startedEmpty.get()
+                && this.checkpoints.store().mapOf(this.request.type()) instanceof ReplicatedStateStore map
+                && map.hasLostPartitionOf(this.claim.key()) && this.startedEmpty.getAndSet(false)) {
+            this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.NO_COPY);
+        }
+    }
+
+    /**
+     * Check that the store still has the loaded state. May block while the lease is
+     * renewed.
+     */
+    public CompletionStage<?> verify() {
+        reportLoss();
+        ChildState state = this.loaded;
+        return (state != null && state.isWritable() && this.owner.isActive()) ? state.writer().verify()
+                : CompletableFuture.allOf();
+    }
+
+}

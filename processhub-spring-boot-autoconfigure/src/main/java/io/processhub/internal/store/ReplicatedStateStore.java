@@ -1,0 +1,28 @@
+package io.processhub.internal.store;
+
+import java.time.Instant;
+
+import io.processhub.ChildKey;
+
+/** A store in the memory of several members, which can lose a part of its entries. */
+public interface ReplicatedStateStore extends StateStore, StateQueries {
+
+    /**
+     * Return whether this member has lost all in-memory copies of the part of the store
+     * that holds a child.
+     */
+    boolean hasLostPartitionOf(ChildKey key);
+
+    /**
+     * Notify a listener whenever a part of the store that is not durable is lost.
+     * @return ends the subscription
+     */
+    Runnable onPartitionLost(Runnable listener);
+
+    /**
+     * Remove this member's records of entities that were deleted before a time. This
+     * method blocks.
+     */
+    void purgeDeletions(Instant before);
+
+}

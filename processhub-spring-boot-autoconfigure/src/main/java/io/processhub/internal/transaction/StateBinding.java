@@ -1,0 +1,147 @@
+package io.processhub.internal.transaction;
+
+import java.time.Instant;
+import java.util.Optional;
+
+import io.processhub.AlarmListener;
+import io.processhub.ChildKey;
+import io.processhub.ChildStateException;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.ChildState;
+import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.store.StateRow;
+import io.processhub.internal.store.TransactionalStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How one instance of a child keeps its data, which is chosen once, when it starts. This
+ * base class serves a child without stored data, whose calls commit only messages.
+ * Thread-safe.
+ *
+ * @see TransactionalState
+ */
+public class StateBinding {
+
+    private final Child child;
+
+    /**
+     * An instance of a child.
+     *
+     * @param deleted ends the instance of a deleted entity, without blocking
+     */
+    public record Child(String hubId, ChildKey key, String type, Checkpoints checkpoints, Runnable deleted) {
+    }
+
+    public StateBinding(Child child) {
+        this.child = child;
+    }
+
+    public final Child child() {
+        return this.child;
+    }
+
+    public final ChildKey key() {
+        return this.child.key();
+    }
+
+    public @Nullable ChildState state() {
+        return null;
+    }
+
+    public final @Nullable StateRow row() {
+        return (state() instanceof ChildState stored) ? stored.row() : null;
+    }
+
+    public final @Nullable TransactionalStore database() {
+        return this.child.checkpoints().store().database();
+    }
+
+    /** Begin a call of the bean's code on the current thread. */
+    public UnitOfWork begin(String method, boolean concurrent, CallTransaction.@Nullable Trigger trigger) {
+        UnitOfWork unit = UnitOfWork.begin(this, method);
+        Optional.ofNullable(trigger).ifPresent(unit.transaction()::triggeredBy);
+        return unit;
+    }
+
+    /**
+     * Return why the child's changes cannot be part of a database transaction, or null if
+     * they can.
+     */
+    @Nullable String transactionObstacle() {
+        return null;
+    }
+
+    /**
+     * Return why the child's calls cannot send or consume a hub's messages, or null if
+     * they can.
+     */
+    public @Nullable String messageObstacle(MessageOutbox outbox) {
+        return (outbox.database() != database()) ? "the message belongs to another hub"
+                : (database() != null) ? transactionObstacle() : null;
+    }
+
+    /**
+     * Wait until the changes of pipelined calls are committed, and return whether they
+     * are.
+     */
+    public boolean awaitEarlierCommits() {
+        return true;
+    }
+
+    /** Return whether a unit holds the state. */
+    public boolean isLocked() {
+        return false;
+    }
+
+    public final boolean isAbandoned() {
+        return state() instanceof ChildState stored && stored.isAbandoned();
+    }
+
+    /** Return the alarm as the current thread sees it. */
+    public final @Nullable Instant alarm() {
+        UnitOfWork unit = UnitOfWork.current();
+        if (unit != null && unit.child() == this && unit.transaction().alarm() != null) {
+            return unit.transaction().alarm().value();
+        }
+        return (state() instanceof ChildState stored) ? stored.read(StateJournal::alarm) : null;
+    }
+
+    public final boolean isAlarmDue(Instant now) {
+        return state() instanceof ChildState stored && stored.isWritable()
+                && stored.read((journal) -> journal.isAlarmDue(now));
+    }
+
+    public void setAlarm(@Nullable Instant time) {
+        throw unsupported(AlarmListener.class);
+    }
+
+    public final ChildStateException unsupported(Class<?> contract) {
+        return new ChildStateException(key(),
+                "cannot be changed unless this instance is the only active replica and implements "
+                        + contract.getName(),
+                null);
+    }
+
+    /**
+     * Write whatever the store lacks, before a passivation or a repair.
+     * @throws ChildStateException if it is not written in time
+     */
+    public void writeUnsaved() {
+        if (state() instanceof ChildState stored
+                && !stored.writer().awaitWritten(this.child.checkpoints().entities().saveTimeout())) {
+            throw new ChildStateException(key(), "the write did not complete within processhub.save-timeout", null);
+        }
+    }
+
+    /** Store an error for operators, if this is a durable entity. */
+    public final void recordError(String operation, Throwable failure) {
+        if (database() instanceof TransactionalStore database && database.isInstalled()
+                && this.child.checkpoints().store().isDurable(this.child.type())
+                && ChildTraits.of(key()).stateOutlivesRecord()) {
+            this.child.checkpoints().recordError(key(), operation + ": " + FailureText.withRoot(failure));
+        }
+    }
+
+}

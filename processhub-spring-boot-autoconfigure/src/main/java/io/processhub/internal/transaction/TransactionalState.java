@@ -1,0 +1,181 @@
+package io.processhub.internal.transaction;
+
+import java.lang.reflect.Type;
+import java.time.Instant;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+import io.processhub.ChildStateException;
+import io.processhub.State;
+import io.processhub.internal.state.ChildState;
+import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.store.TransactionalStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link State} of one instance of a child. Each {@link UnitOfWork} gets its own
+ * {@link WorkingCopy}, and holds this state's lock from its first access to its end.
+ * Thread-safe.
+ */
+public final class TransactionalState extends StateBinding implements State<Object> {
+
+    private final ChildState stored;
+
+    private final Type type;
+
+    private final Semaphore lock = new Semaphore(1, true);
+
+    private final OpenReads reads = new OpenReads(this);
+
+    public TransactionalState(Child child, ChildState stored, Type type) {
+        super(child);
+        this.stored = stored;
+        this.type = type;
+    }
+
+    /** Fail the start, rather than each call, if the state is unreadable. */
+    public void requireReadable() {
+        Optional.ofNullable(this.stored.<byte @Nullable []>read(StateJournal::state)).ifPresent(this::decode);
+    }
+
+    @Override
+    public ChildState state() {
+        return this.stored;
+    }
+
+    OpenReads reads() {
+        return this.reads;
+    }
+
+    long revision() {
+        return this.stored.read(StateJournal::revision);
+    }
+
+    Object decode(byte[] bytes) {
+        return child().checkpoints().bytes().read(key(), bytes, this.type, true);
+    }
+
+    byte[] encode(Object value) {
+        return child().checkpoints().bytes().write(key(), value, this.type);
+    }
+
+    /** Serialize a value only for a comparison. */
+    byte[] snapshot(Object value) {
+        return child().checkpoints().bytes().writeUnverified(key(), value, this.type);
+    }
+
+    /**
+     * Wait for the lock. A stop must not fail the write that is in progress, so an
+     * earlier interrupt is deferred.
+     */
+    boolean tryLock() {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return this.lock.tryAcquire(child().checkpoints().entities().saveTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        }
+        catch (InterruptedException ex) {
+            interrupted = true;
+            return false;
+        }
+        finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    void unlock() {
+        this.lock.release();
+    }
+
+    @Override
+    public boolean isLocked() {
+        return this.lock.availablePermits() == 0;
+    }
+
+    @Override
+    @Nullable String transactionObstacle() {
+        TransactionalStore database = database();
+        if (row() != null) {
+            return null;
+        }
+        if (database == null || !child().checkpoints().store().isDurable(child().type())) {
+            return "the state is not stored in the application's database. Set processhub.durability.store to jdbc and keep the type durable, or make the change outside the transaction";
+        }
+        if (!database.isInstalled()) {
+            return TransactionalStore.NOT_INSTALLED;
+        }
+        this.stored.abandon("it started before the tables for transactions were found");
+        return "the child started before the tables for transactions were found, and now restarts to use them";
+    }
+
+    @Override
+    public boolean awaitEarlierCommits() {
+        try {
+            this.stored.confirm();
+            return !isAbandoned();
+        }
+        catch (ChildStateException ex) {
+            return false;
+        }
+    }
+
+    @Override
+    public void setAlarm(@Nullable Instant time) {
+        UnitOfWork.within(this, (unit) -> {
+            unit.lock();
+            unit.transaction().setAlarm(time);
+            return true;
+        });
+    }
+
+    private <T extends @Nullable Object> T use(Function<WorkingCopy, T> action) {
+        if (isAbandoned() || this.stored.access() == ChildState.Access.STANDBY) {
+            throw new ChildStateException(key(),
+                    "is unavailable, because this instance is being replaced or is no longer the active replica", null);
+        }
+        return UnitOfWork.within(this, (unit) -> action.apply(unit.copy()));
+    }
+
+    @Override
+    public boolean isPresent() {
+        return use((copy) -> copy.value() != null);
+    }
+
+    @Override
+    public Object get() {
+        return use((copy) -> Optional.ofNullable(copy.value())).orElseThrow(() -> new NoSuchElementException(
+                "Child '" + key() + "' has no state. Use orElse to supply an initial value."));
+    }
+
+    @Override
+    public Object orElse(Object initial) {
+        return use((copy) -> copy.orElse(initial));
+    }
+
+    @Override
+    public void set(Object value) {
+        Objects.requireNonNull(value, "The state cannot be null. Use clear() to remove it.");
+        use((copy) -> copy.set(value));
+    }
+
+    @Override
+    public Object update(Object initial, UnaryOperator<Object> change) {
+        return use((copy) -> {
+            Object next = change.apply(copy.orElse(initial));
+            set(next);
+            return next;
+        });
+    }
+
+    @Override
+    public void clear() {
+        use((copy) -> copy.set(null));
+    }
+
+}

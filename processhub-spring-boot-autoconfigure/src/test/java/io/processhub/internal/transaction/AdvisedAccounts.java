@@ -1,0 +1,224 @@
+package io.processhub.internal.transaction;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.processhub.AlarmListener;
+import io.processhub.ChildContext;
+import io.processhub.HubProcess;
+import io.processhub.State;
+import io.processhub.internal.transaction.Accounts.Entries;
+import io.processhub.internal.transaction.Accounts.Refused;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.EventListener;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Adds an entity type for each kind of Spring advice to {@link Accounts}. */
+@Configuration(proxyBeanMethods = false)
+@EnableAsync(proxyTargetClass = true)
+@EnableResilientMethods(proxyTargetClass = true)
+public class AdvisedAccounts {
+
+    /** The methods that have the advice of their type. */
+    public interface Api {
+
+        void execute(String script) throws Refused;
+
+        CompletableFuture<Long> later(String before, String after) throws Refused;
+
+        Mono<Long> mono(String before, String after, boolean switchesThread) throws Refused;
+
+    }
+
+    public record LaterSignal(String child, String before, String after) {
+    }
+
+    public record Signal(String child, String script) {
+    }
+
+    public abstract static class Subject extends Accounts.Bean implements Api, AlarmListener {
+
+        Subject(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
+            super(state, child, env);
+        }
+
+        @Override
+        public void execute(String script) throws Refused {
+            plain(script);
+        }
+
+        @Override
+        public Mono<Long> mono(String before, String after, boolean switchesThread) throws Refused {
+            plain(before);
+            return Mono.fromCallable(() -> plain(after))
+                .subscribeOn(switchesThread ? Schedulers.boundedElastic() : Schedulers.immediate());
+        }
+
+        @EventListener
+        public Mono<Void> onLater(LaterSignal signal) throws Refused {
+            return signal.child().equals(child().key().value()) ? mono(signal.before(), signal.after(), true).then()
+                    : Mono.empty();
+        }
+
+        @EventListener
+        public void on(Signal signal) throws Refused {
+            if (signal.child().equals(child().key().value())) {
+                plain(signal.script());
+            }
+        }
+
+    }
+
+    @HubProcess(value = "none", idleTimeout = "1000h")
+
+    static class Plain extends Subject {
+
+        Plain(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
+            super(state, child, env);
+        }
+
+    }
+
+    @HubProcess(value = "transactional", idleTimeout = "1000h")
+    @Transactional
+    static class InTransaction extends Subject {
+
+        InTransaction(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
+            super(state, child, env);
+        }
+
+        @Override
+        public void execute(String script) throws Refused {
+            super.execute(script);
+        }
+
+        @Override
+        public CompletableFuture<Long> later(String before, String after) throws Refused {
+            return super.later(before, after);
+        }
+
+        @Override
+        public Mono<Long> mono(String before, String after, boolean switchesThread) throws Refused {
+            return super.mono(before, after, switchesThread);
+        }
+
+        @Override
+        public void onAlarm() throws Refused {
+            super.onAlarm();
+        }
+
+        @Override
+        public void on(Signal signal) throws Refused {
+            super.on(signal);
+        }
+
+    }
+
+    @HubProcess(value = "retry", idleTimeout = "1000h")
+    @Retryable(delay = 0)
+    static class Retried extends Subject {
+
+        Retried(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
+            super(state, child, env);
+        }
+
+        @Override
+        public void execute(String script) throws Refused {
+            super.execute(script);
+        }
+
+        @Override
+        public CompletableFuture<Long> later(String before, String after) throws Refused {
+            return super.later(before, after);
+        }
+
+        @Override
+        public Mono<Long> mono(String before, String after, boolean switchesThread) throws Refused {
+            return super.mono(before, after, switchesThread);
+        }
+
+        @Override
+        public void onAlarm() throws Refused {
+            super.onAlarm();
+        }
+
+        @Override
+        public void on(Signal signal) throws Refused {
+            super.on(signal);
+        }
+
+    }
+
+    @HubProcess(value = "retry-transactional", idleTimeout = "1000h")
+    @Retryable(delay = 0)
+    @Transactional
+    static class RetriedTransaction extends Subject {
+
+        RetriedTransaction(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
+            super(state, child, env);
+        }
+
+        @Override
+        public void execute(String script) throws Refused {
+            super.execute(script);
+        }
+
+        @Override
+        public CompletableFuture<Long> later(String before, String after) throws Refused {
+            return super.later(before, after);
+        }
+
+        @Override
+        public Mono<Long> mono(String before, String after, boolean switchesThread) throws Refused {
+            return super.mono(before, after, switchesThread);
+        }
+
+        @Override
+        public void onAlarm() throws Refused {
+            super.onAlarm();
+        }
+
+        @Override
+        public void on(Signal signal) throws Refused {
+            super.on(signal);
+        }
+
+    }
+
+    @HubProcess(value = "async", idleTimeout = "1000h")
+    @Async
+    static class Detached extends Subject {
+
+        Detached(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
+            super(state, child, env);
+        }
+
+        @Override
+        public void execute(String script) throws Refused {
+            super.execute(script);
+        }
+
+        @Override
+        public CompletableFuture<Long> later(String before, String after) throws Refused {
+            return super.later(before, after);
+        }
+
+        @Override
+        public void onAlarm() throws Refused {
+            super.onAlarm();
+        }
+
+        @Override
+        public void on(Signal signal) throws Refused {
+            super.on(signal);
+        }
+
+    }
+
+}
