@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
@@ -159,6 +161,29 @@ class MessageSenderTest {
             .block();
         unrelated.dispose();
         assertDelivered("after");
+    }
+
+    @Test
+    void reactorHooksLeaveValuesErrorsAndDemandUnchanged() {
+        TransactionalOperator transaction = TransactionalOperator
+            .create(context.getBean(R2dbcTransactionManager.class));
+        List<Long> demand = new CopyOnWriteArrayList<>();
+        Flux<Integer> work = Flux.range(1, 100)
+            .hide()
+            .doOnRequest(demand::add)
+            .take(4)
+            .map((i) -> i * 2)
+            .publishOn(Schedulers.parallel())
+            .filter((i) -> i > 2)
+            .concatWith(Mono.deferContextual((values) -> Mono.just(values.<Integer>get("last"))))
+            .concatWith(Mono.error(new IllegalStateException()));
+        for (Flux<Integer> each : List.of(work, transaction.transactional(work))) {
+            assertThat(each.onErrorReturn(IllegalStateException.class, -1)
+                .contextWrite((values) -> values.put("last", 9))
+                .collectList()
+                .block()).containsExactly(4, 6, 8, 9, -1);
+        }
+        assertThat(demand).containsExactly(4L, 4L);
     }
 
     @Test

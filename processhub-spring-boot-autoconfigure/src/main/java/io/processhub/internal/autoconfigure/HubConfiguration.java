@@ -7,7 +7,6 @@ import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleChild;
 import io.processhub.internal.store.jdbc.HikariReserves;
-import io.processhub.internal.transaction.ThreadTransactions;
 import io.processhub.internal.transaction.TransactionManagerObserver;
 import io.processhub.internal.type.ChildEventListeners;
 import io.processhub.internal.type.ChildScheduling;
@@ -49,11 +48,6 @@ public class HubConfiguration {
                 ObjectProvider<ProcessHubProperties> properties) {
             return new TransactionManagerObserver(reserve::getIfUnique,
                     () -> properties.getObject().durability().timeLimit());
-        }
-
-        @Bean
-        static ThreadTransactions processHubThreadTransactions() {
-            return new ThreadTransactions();
         }
 
     }

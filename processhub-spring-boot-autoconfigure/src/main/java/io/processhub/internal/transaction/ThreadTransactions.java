@@ -5,13 +5,7 @@ import java.util.List;
 
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.core.PriorityOrdered;
-import org.springframework.transaction.ConfigurableTransactionManager;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.TransactionExecutionListener;
-import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -20,61 +14,35 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * Tracks the transactions of each thread. Spring exposes neither which connection belongs
  * to the innermost transaction, nor whether that transaction has already ended.
  */
-public final class ThreadTransactions implements BeanPostProcessor, TransactionExecutionListener, PriorityOrdered {
+public final class ThreadTransactions {
 
     private static final ThreadLocal<@Nullable Frame> INNERMOST = new ThreadLocal<>();
 
-    @Override
-    public int getOrder() {
-        return LOWEST_PRECEDENCE;
+    private ThreadTransactions() {
     }
 
-    @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
-        // JTA binds no connection when it begins, and includes every one that is used
-        // later.
-        if (bean instanceof ConfigurableTransactionManager manager && bean instanceof PlatformTransactionManager
-                && !(bean instanceof JtaTransactionManager)) {
-            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            // Spring Boot has already added this bean to the managers that it configures.
-            listeners.removeIf(ThreadTransactions.class::isInstance);
-            listeners.addFirst(this);
-            manager.setTransactionExecutionListeners(listeners);
-        }
-        return bean;
-    }
-
-    @Override
-    public void beforeBegin(TransactionExecution transaction) {
+    static void beforeBegin(TransactionExecution transaction) {
         if (transaction.isNewTransaction()) {
             INNERMOST.set(new Frame(transaction, innermost()));
         }
     }
 
-    @Override
-    public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+    static void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
         Frame frame = INNERMOST.get();
         if (failure != null) {
-            afterCommit(transaction, failure);
+            afterEnd(transaction);
         }
         else if (frame != null && frame.transaction == transaction) {
-            frame.own.addAll(bound());
-            frame.own.removeAll(frame.foreign);
+            frame.own = frame.own();
             if (transaction instanceof DefaultTransactionStatus status && status.isNewSynchronization()) {
                 TransactionSynchronizationManager.registerSynchronization(frame);
             }
         }
     }
 
-    @Override
-    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+    static void afterEnd(TransactionExecution transaction) {
         Frame frame = innermost();
         INNERMOST.set((frame != null && frame.transaction == transaction) ? frame.outer : frame);
-    }
-
-    @Override
-    public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
-        afterCommit(transaction, failure);
     }
 
     /**
@@ -106,13 +74,13 @@ public final class ThreadTransactions implements BeanPostProcessor, TransactionE
     public static @Nullable List<Object> resources() {
         Frame frame = innermost();
         if (frame != null && frame.isCurrent()) {
-            return frame.ended ? null : frame.own;
+            return frame.ended ? null : frame.own();
         }
         // Any transaction now belongs to a manager that is not a bean.
         List<Object> resources = bound();
         if (frame != null) {
             resources.removeAll(frame.foreign);
-            resources.removeAll(frame.own);
+            resources.removeAll(frame.own());
         }
         return TransactionParticipant.isTransactionActive() ? resources : null;
     }
@@ -125,7 +93,7 @@ public final class ThreadTransactions implements BeanPostProcessor, TransactionE
 
         private final List<Object> foreign = bound();
 
-        private final List<Object> own = new ArrayList<>();
+        private @Nullable List<Object> own;
 
         private boolean suspended;
 
@@ -137,13 +105,22 @@ public final class ThreadTransactions implements BeanPostProcessor, TransactionE
         }
 
         /**
+         * The application's listeners can need the resources before they have been
+         * recorded.
+         */
+        List<Object> own() {
+            return (this.own != null) ? this.own
+                    : bound().stream().filter((resource) -> !this.foreign.contains(resource)).toList();
+        }
+
+        /**
          * Return whether no untracked transaction or suspension has taken this
          * transaction's place.
          */
         boolean isCurrent() {
             boolean synchronizes = this.transaction instanceof DefaultTransactionStatus status
                     && status.isNewSynchronization();
-            return !this.suspended && bound().containsAll(this.own)
+            return !this.suspended && bound().containsAll(own())
                     && (synchronizes || !TransactionParticipant.isTransactionActive());
         }
 

@@ -27,15 +27,16 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Listens to the application's transaction managers, so that a child's transactions
- * include its state. It also ends the wait for a connection if no child has obtained one
- * for some time, because the callers that wait for the children may be holding all of
- * them.
+ * include its state, and every transaction its messages. It also ends the wait for a
+ * connection if no child has obtained one for some time, because the callers that wait
+ * for the children may be holding all of them.
  */
 public final class TransactionManagerObserver implements BeanPostProcessor, PriorityOrdered {
 
@@ -98,6 +99,11 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
 
         @Override
         public void beforeBegin(TransactionExecution transaction) {
+            // JTA binds no connection when it begins, and includes every one that is used
+            // later.
+            if (!(this.manager instanceof JtaTransactionManager)) {
+                ThreadTransactions.beforeBegin(transaction);
+            }
             if (UnitOfWork.currentChild() != null && this.dataSource != null
                     && ReflectionUtils.invokeMethod(this.dataSource, this.manager) instanceof DataSource used) {
                 // The pool may be newer than this thread.
@@ -139,6 +145,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            ThreadTransactions.afterBegin(transaction, failure);
             StateBinding child = UnitOfWork.currentChild();
             if (child == null) {
                 return;
@@ -167,13 +174,12 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
 
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-            if (failure != null) {
-                TransactionConnection.reportTimeout(transaction, failure);
-            }
+            afterRollback(transaction, failure);
         }
 
         @Override
         public void afterRollback(TransactionExecution transaction, @Nullable Throwable failure) {
+            ThreadTransactions.afterEnd(transaction);
             TransactionConnection.reportTimeout(transaction, failure);
         }
 

@@ -1,6 +1,5 @@
 package io.processhub.internal.transaction;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -12,10 +11,8 @@ import io.processhub.internal.store.TransactionalStore.SharedTransaction;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.TransientDataAccessException;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionExecution;
-import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -50,11 +47,11 @@ public final class TransactionParticipant implements TransactionSynchronization 
      */
     private final @Nullable TransactionExecution execution;
 
-    private final List<Object> resources = List.copyOf(TransactionSynchronizationManager.getResourceMap().values());
+    private final List<Object> resources = Objects.requireNonNullElse(ThreadTransactions.resources(), List.of());
 
     private boolean connected;
 
-    private @Nullable SharedTransaction shared;
+    private @Nullable TransactionConnection connection;
 
     /** Why the transaction must not commit. */
     private @Nullable RuntimeException veto;
@@ -126,19 +123,9 @@ public final class TransactionParticipant implements TransactionSynchronization 
         if (obstacle != null || database == null) {
             return obstacle;
         }
-        for (Object bound : this.resources) {
-            if (!(bound instanceof ConnectionHolder holder) || belongsToOuter(bound)) {
-                continue;
-            }
-            SharedTransaction joined = database.join(holder.getConnection());
-            if (joined != null) {
-
-                this.shared = joined;
-                joined.limitIdleTime(Duration.ofMillis(holder.hasTimeout() ? holder.getTimeToLiveInMillis() : 0));
-                return null;
-            }
-        }
-        return OTHER_DATABASE;
+        this.connection = new TransactionConnection(database,
+                this.resources.stream().filter((bound) -> !belongsToOuter(bound)).toList(), this.execution);
+        return this.connection.open() ? null : OTHER_DATABASE;
     }
 
     /** Prepare the transaction for the hub's writes. */
@@ -149,6 +136,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
         }
     }
 
+    /** Separates nested transactions whose managers are not beans. */
     private boolean belongsToOuter(Object bound) {
         return this.outer != null && (this.outer.resources.contains(bound) || this.outer.belongsToOuter(bound));
     }
@@ -211,10 +199,8 @@ public final class TransactionParticipant implements TransactionSynchronization 
     static void committing(TransactionExecution execution) {
         TransactionParticipant participant = INNERMOST.get();
         if (participant != null && participant.execution == execution) {
-            if (participant.shared != null && execution instanceof TransactionStatus status) {
-                // Let JPA run its callbacks and meet its constraints before the state's
-                // row is locked.
-                status.flush();
+            if (participant.connection != null) {
+                participant.connection.flushJpa();
             }
             participant.write();
         }
@@ -230,7 +216,11 @@ public final class TransactionParticipant implements TransactionSynchronization 
             connect();
         }
         try {
-            this.written = this.unit.writeIn(this.shared);
+            SharedTransaction shared = (this.connection != null) ? this.connection.join() : null;
+            if (this.connection != null && shared == null) {
+                this.unit.transaction().restrict(OTHER_DATABASE);
+            }
+            this.written = this.unit.writeIn(shared);
         }
         catch (TransientDataAccessException ex) {
             this.unit.writeFailed(ex);
@@ -245,17 +235,10 @@ public final class TransactionParticipant implements TransactionSynchronization 
 
     @Override
     public void afterCompletion(int status) {
-        if (status == STATUS_UNKNOWN && this.shared != null && this.written == null) {
+        if (status == STATUS_UNKNOWN && this.connection != null && this.connection.isJoined() && this.written == null) {
             this.unit.lostConnection();
         }
-        try {
-            end(status == STATUS_COMMITTED);
-        }
-        finally {
-            if (this.shared != null) {
-                this.shared.release();
-            }
-        }
+        end(status == STATUS_COMMITTED);
     }
 
     @Override
