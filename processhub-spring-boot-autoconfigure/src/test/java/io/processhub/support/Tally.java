@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.ChildStateException;
@@ -40,6 +41,7 @@ public class Tally implements ChildProcess<@Nullable Object>, Handover<Tally.Cou
     static final class Unserializable {
 
         @SuppressWarnings("unused")
+        @JsonProperty
         public Object getSecret() {
             throw new IllegalStateException("nobody may read this");
         }
