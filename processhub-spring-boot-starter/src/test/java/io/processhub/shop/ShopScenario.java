@@ -48,7 +48,7 @@ final class ShopScenario implements AutoCloseable {
      * Libraries of this module's other tests, which would only slow the members' startup.
      */
     private static final Pattern UNUSED = Pattern.compile(
-            "cloud|eureka|jersey|tomcat|web|servlet|http|restclient|actuator|health|boot-micrometer|micrometer-core|freemarker|flyway|liquibase|jackson2|dataformat|cache|reactor|validation|aspect|bcprov|^h2");
+            "cloud|eureka|jersey|tomcat|web|servlet|http|restclient|actuator|health|boot-micrometer|micrometer-core|freemarker|flyway|liquibase|jackson2|dataformat|cache|reactor|r2dbc|validation|aspect|bcprov|^h2");
 
     private final Books books = new Books();
 
