@@ -2,6 +2,8 @@ package io.processhub.internal.quorum;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Tracks how long this member may vote without reaching the arbiter.
@@ -12,7 +14,8 @@ import java.time.Instant;
  * every lease that the vote confirms, must expire before that can happen. The timeout is
  * normally the outage time. While an evicted member is expected back, a <em>short
  * timeout</em> of three lease durations applies instead, so that the evicted member can
- * take over quickly.
+ * take over quickly. A {@link LoneVoterArbiter} can lengthen the short timeout, and also
+ * applies it to a voter that is alone.
  * <p>
  * All times are measured on this member's clock, from when a request was sent.
  */
@@ -27,6 +30,8 @@ final class ArbiterLease {
     private static final int LEASES_IN_SHORT_TIMEOUT = 3;
 
     private final Duration shortTimeout;
+
+    private final boolean shortWhenAlone;
 
     private final Duration normalDuration;
 
@@ -48,10 +53,20 @@ final class ArbiterLease {
 
     private Instant shortEnd = Instant.MIN;
 
-    ArbiterLease(LeaseTimes times, Duration outage) {
-        this.shortTimeout = times.duration().multipliedBy(LEASES_IN_SHORT_TIMEOUT);
+    ArbiterLease(LeaseTimes times, Duration outage, Duration loneOutage) {
+        this.shortTimeout = Collections
+            .max(List.of(times.duration().multipliedBy(LEASES_IN_SHORT_TIMEOUT), loneOutage));
+        this.shortWhenAlone = loneOutage.isPositive();
         this.normalDuration = usable(outage).minus(times.duration().multipliedBy(2));
         this.shortDuration = usable(this.shortTimeout).minus(times.duration());
+    }
+
+    boolean isShortWhenAlone() {
+        return this.shortWhenAlone;
+    }
+
+    Duration shortTimeout() {
+        return this.shortTimeout;
     }
 
     private static Duration usable(Duration timeout) {

@@ -2,6 +2,7 @@ package io.processhub.internal.quorum;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,7 +114,7 @@ final class Arbitration implements VoterSetManager {
         this.highestEpoch = highestEpoch;
         this.selector = new LiveVoterSelector(member, times, voting, lease, table, this::check);
         this.evicted = new EvictedMembers(member, times, outage);
-        this.idle = new IdleRecordDetector(outage);
+        this.idle = new IdleRecordDetector(outage, arbiterLease.isShortWhenAlone());
     }
 
     private record Request(Effect.CallArbiter effect, Instant sentAt) {
@@ -173,8 +174,9 @@ final class Arbitration implements VoterSetManager {
         boolean isShort = this.arbiterLease.isShort(current);
         // An evicted member that returns cannot continue alone until it has read the
         // grants. Retain the short timeout until its first vote shows that it has.
+        Collection<MemberId> active = isShort ? withConfirmedVote(voters) : voters.keySet();
         boolean wantsShort = voters.containsKey(this.member.self())
-                && this.evicted.isAnyExpected(isShort ? withConfirmedVote(voters) : voters.keySet());
+                && (this.evicted.isAnyExpected(active) || (active.size() == 1 && this.arbiterLease.isShortWhenAlone()));
         // Promise the short timeout only if the arbiter has responded recently. A promise
         // cannot be ended while the database is down. A brief pause of one member would
         // then stop all children for the rest of the outage.
@@ -234,7 +236,10 @@ final class Arbitration implements VoterSetManager {
         if (!isTurn() || isBackingOff()) {
             return;
         }
-        if (last == null || last.voterSet().voters().isEmpty() || this.forced) {
+        if (!this.forced && knowsLaterVoters(last)) {
+            readSoon();
+        }
+        else if (last == null || last.voterSet().voters().isEmpty() || this.forced) {
             takeOver(last, null);
         }
         else if (isAnyVoterResponsive(last.voterSet())) {
@@ -247,16 +252,26 @@ final class Arbitration implements VoterSetManager {
             takeOver(last, last.confirmedAt());
         }
         else {
-            warnUnreachableVoters(last.voterSet());
+            warnUnreachableVoters(last);
             readSoon();
         }
     }
 
-    private void warnUnreachableVoters(VoterSet voterSet) {
-        if (!this.warned && isOver(this.outsideSince, WARNING_DELAY)) {
+    /**
+     * Return whether responsive voters use a later record, which they write again if the
+     * arbiter has lost it.
+     */
+    private boolean knowsLaterVoters(@Nullable ArbiterRecord last) {
+        VoterSet known = this.voting.voterSet();
+        return known != null && (last == null || known.term().isAfter(last.voterSet().term()))
+                && isAnyVoterResponsive(known);
+    }
+
+    private void warnUnreachableVoters(ArbiterRecord last) {
+        if (!this.warned && isOver(this.outsideSince, WARNING_DELAY.plus(last.timeout()))) {
             this.warned = true;
             this.member.warn("This member cannot reach any voter that the arbiter database lists: "
-                    + LiveVoterSelector.voters(voterSet).keySet()
+                    + LiveVoterSelector.voters(last.voterSet()).keySet()
                     + ". If they are running, check the network and whether another cluster shares the database."
                     + " Children start here after those voters have left, or have been out of contact with the "
                     + "database for " + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
@@ -279,7 +294,10 @@ final class Arbitration implements VoterSetManager {
      * time to respond.
      */
     private boolean isAnyVoterResponsive(VoterSet voterSet) {
-        Duration timeout = this.times.duration().multipliedBy(2);
+        // A lone voter that reaches the arbiter confirms the record twice per lease
+        // duration.
+        boolean alone = this.arbiterLease.isShortWhenAlone() && this.member.membership().otherNodes().isEmpty();
+        Duration timeout = this.times.duration().multipliedBy(alone ? 1 : 2);
         boolean met = this.member.membership().knowsAllNodes()
                 || isOver(this.member.membership().lastArrival(), MembershipView.SILENCE);
         return !met || !isOver(this.outsideSince, timeout)
@@ -305,7 +323,8 @@ final class Arbitration implements VoterSetManager {
         long next = numberAfter(number);
         SequencedMap<MemberId, Term> voters = new LinkedHashMap<>();
         voters.put(this.member.self(), new Term(next, "", 0));
-        sendRequest(new Effect.CallArbiter(number, VoterSet.arbitrated(next, voters, floor(last)), Duration.ZERO,
+        sendRequest(new Effect.CallArbiter(number, VoterSet.arbitrated(next, voters, floor(last)),
+                this.arbiterLease.isShortWhenAlone() ? shorten(this.voting.term().ballot(), next) : Duration.ZERO,
                 unlessConfirmedSince));
     }
 
@@ -422,8 +441,11 @@ final class Arbitration implements VoterSetManager {
         if (this.arbiterFailure == null && this.voting.isEstablished()
                 && this.arbiterLease.isShort(this.voting.term().ballot())) {
             this.member.warn("The arbiter is unreachable (" + failure
-                    + "). An evicted member may take over, so children on this member will stop within three times"
-                    + " processhub.lease-duration and restart when the arbiter is reachable again.");
+                    + "). Another member may take over, so children on this member will stop within "
+                    + this.arbiterLease.shortTimeout().toMillis() + " ms ("
+                    + (this.arbiterLease.isShortWhenAlone() ? "processhub.partition-tolerance.database.lone-outage"
+                            : "three times processhub.lease-duration")
+                    + ") and restart when the arbiter is reachable again.");
         }
         else if (this.arbiterFailure == null) {
             this.member.warn("The arbiter is unreachable (" + failure + "). Connected members continue for up to "

@@ -15,6 +15,12 @@ final class IdleRecordDetector {
 
     private final Duration outage;
 
+    /**
+     * Whether the age at the first read also counts toward a short timeout, so that a
+     * successor's startup time does.
+     */
+    private final boolean countsAge;
+
     private @Nullable ArbiterRecord last;
 
     private Instant unchangedSince = Instant.MAX;
@@ -25,7 +31,8 @@ final class IdleRecordDetector {
 
     private boolean changed;
 
-    IdleRecordDetector(Duration outage) {
+    IdleRecordDetector(Duration outage, boolean countsAge) {
+        this.countsAge = countsAge;
         this.outage = outage;
     }
 
@@ -70,8 +77,9 @@ final class IdleRecordDetector {
             return false;
         }
         Duration idle = Duration.between(this.unchangedSince, now);
-        return idle.plus(this.ageAtFirstRead).compareTo(this.outage) > 0
-                || (arbiterRecord.timeout().isPositive() && idle.compareTo(arbiterRecord.timeout()) > 0);
+        Duration age = idle.plus(this.ageAtFirstRead);
+        return age.compareTo(this.outage) > 0 || (arbiterRecord.timeout().isPositive()
+                && (this.countsAge ? age : idle).compareTo(arbiterRecord.timeout()) > 0);
     }
 
 }

@@ -58,7 +58,8 @@ public final class QuorumProtocol {
         Duration outage = Objects.requireNonNullElse(guard.invoke(strategy::arbiterOutage), Optional.<Duration>empty())
             .orElse(null);
         if (outage != null) {
-            ArbiterLease arbiterLease = new ArbiterLease(times, outage);
+            ArbiterLease arbiterLease = new ArbiterLease(times, outage,
+                    (strategy instanceof LoneVoterArbiter lone) ? lone.loneOutage() : Duration.ZERO);
             ArbiterVoting ruled = new ArbiterVoting(member, times, this.table, arbiterLease, this::onFloorRaised);
             this.voting = ruled;
             this.lease = new Lease(member, times, ruled);

@@ -83,6 +83,10 @@
  * <li>Only the decision to promise relies on a guess about the evicted member.</li>
  * </ol>
  * <p>
+ * <b>A lone voter</b> makes the same promise under a {@link LoneVoterArbiter}, from the
+ * record with which it takes over until a second voter has voted. Its successor counts
+ * the record's age at its first read toward that timeout too.
+ * <p>
  * <b>A pause of any voter delays every lease.</b> A silent voter is evicted after 1.3
  * lease durations, not counting pauses of the evicting member. Until then, the children
  * of the other members are suspended rather than stopped. Neither delay affects safety,

@@ -36,7 +36,7 @@ class LiveVoterSelectorTest {
     private final GrantTable table = new GrantTable(TIMES.reservationTimeout());
 
     private final ArbiterVoting voting = new ArbiterVoting(this.member, TIMES, this.table,
-            new ArbiterLease(TIMES, Duration.ofMinutes(2)), () -> {
+            new ArbiterLease(TIMES, Duration.ofMinutes(2), Duration.ZERO), () -> {
             });
 
     private final Lease lease = new Lease(this.member, TIMES, this.voting);

@@ -61,4 +61,19 @@ final class ArbiterScenarios {
         stage.advance(10_000);
     }
 
+    static void loneVoterIsolated(ScenarioCluster stage) {
+        Simulation simulation = stage.simulation();
+        ChildKey key = stage.child(stage.a(), stage.b());
+        stage.run(key, stage.a());
+        List.of(stage.b(), stage.c()).forEach(simulation::kill);
+        stage.advance(5000);
+        simulation.arbiter().cut(stage.a(), Duration.ofMinutes(1));
+        stage.advance(2000);
+        SimNode successor = simulation.join();
+        simulation.sides().split(List.of(successor), 1, 2);
+        stage.awaitQuorum(successor);
+        stage.start(key, successor);
+        stage.awaitActive(key, successor);
+    }
+
 }

@@ -76,6 +76,12 @@ enum Mutant {
     /** A voter announces the short timeout and keeps voting beyond it. */
     SHORT_TIMEOUT_IGNORED(ScriptedScenario.EVICTOR_ISOLATED, "ArbiterLease", Change.YES, "isWithinShortTimeout"),
 
+    /** The only voter keeps voting beyond the timeout that it has announced. */
+    LONE_TIMEOUT_IGNORED(ScriptedScenario.LONE_VOTER_ISOLATED, "ArbiterLease", Change.YES, "isWithinShortTimeout"),
+
+    /** The successor of the only voter does not wait for that timeout. */
+    LONE_VOTER_REPLACED_EARLY(ScriptedScenario.LONE_VOTER_ISOLATED, "IdleRecordDetector", Change.YES, "isExpired"),
+
     /** An evicted member replaces the voters before its own clock allows it. */
     ARBITER_RECORD_EXPIRES_EARLY(ScriptedScenario.ARBITER_CLOCK_STEPS_FORWARD, "IdleRecordDetector", Change.YES,
             "isExpired"),

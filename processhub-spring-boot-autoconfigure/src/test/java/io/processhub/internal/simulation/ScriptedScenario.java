@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
@@ -94,6 +95,13 @@ enum ScriptedScenario {
      * which the paused one cannot distinguish from a crash.
      */
     EVICTOR_ISOLATED(new DatabaseArbiter(Duration.ofMinutes(2)), ArbiterScenarios::evictorIsolated),
+
+    /**
+     * The only member is cut off from the arbiter and from its successor, and keeps
+     * running.
+     */
+    LONE_VOTER_ISOLATED(new LoneVoterArbiter(Duration.ofMinutes(2), Duration.ofSeconds(8)),
+            ArbiterScenarios::loneVoterIsolated),
 
     /** The arbiter's clock steps forward while only an evicted member reaches it. */
     ARBITER_CLOCK_STEPS_FORWARD(new DatabaseArbiter(Duration.ofMinutes(2)), ArbiterScenarios::arbiterClockStepsForward),

@@ -1,0 +1,76 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Simulates the replacement of the only member. The simulation checks after every event
+ * that no child is active twice.
+ */
+class LoneVoterTest {
+
+    private static final LoneVoterArbiter ARBITER = new LoneVoterArbiter(Duration.ofMinutes(2), Duration.ofSeconds(8));
+
+    private static ScenarioCluster alone(long seed) {
+        ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
+        List.of(stage.b(), stage.c()).forEach((seed % 2 == 0) ? SimNode::drain : stage.simulation()::kill);
+        stage.advance(5000);
+        return stage;
+    }
+
+    @Test
+    void theSuccessorsStartupTimeCountsTowardTheTimeout() {
+        Seeds.run(6, (seed) -> {
+            ScenarioCluster stage = alone(seed);
+            stage.simulation().kill(stage.a());
+            int startup = 1000 * Math.floorMod(seed, 6);
+            stage.advance(startup);
+            SimNode successor = stage.simulation().join();
+            assertThat(stage.advanceUntil(11_000 - startup, () -> successor.quorum().held())).isTrue();
+        });
+    }
+
+    @Test
+    void aSuccessorThatDiesBeforeItVotesIsReplacedAsQuickly() {
+        ScenarioCluster stage = alone(Seeds.one());
+        Simulation simulation = stage.simulation();
+        simulation.kill(stage.a());
+        long records = simulation.arbiter().replacements();
+        SimNode first = simulation.join();
+        stage.await("takeover", () -> simulation.arbiter().replacements() > records);
+        simulation.kill(first);
+        SimNode second = simulation.join();
+        assertThat(stage.advanceUntil(11_000, () -> second.quorum().held())).isTrue();
+    }
+
+    @Test
+    void oneMemberOutlastsOnlyAShortOutageAndTwoOutlastALongOne() {
+        ScenarioCluster stage = alone(Seeds.one());
+        assertThat(losesQuorum(stage, 5)).isFalse();
+        assertThat(losesQuorum(stage, 15)).isTrue();
+        stage.awaitQuorum(stage.a());
+        stage.join();
+        assertThat(losesQuorum(stage, 30)).isFalse();
+    }
+
+    private static boolean losesQuorum(ScenarioCluster stage, int seconds) {
+        stage.simulation().arbiter().outage(Duration.ofSeconds(seconds));
+        return stage.advanceUntil(1000 * seconds + 3000, () -> !stage.a().quorum().held());
+    }
+
+    @Tag("extended")
+    @Test
+    void noChildIsActiveTwiceUnderRandomFaults() {
+        LoneVoterArbiter arbiter = new LoneVoterArbiter(Duration.ofSeconds(15), Duration.ofSeconds(5));
+        assertThat(Seeds.sum(10, (seed) -> Chaos.fightWithArbiter(seed, arbiter))).isPositive();
+        assertThat(Seeds.sum(2, (seed) -> Chaos.failingOver(seed, arbiter))).isPositive();
+    }
+
+}
