@@ -7,23 +7,10 @@ data:
     spring:
       application: {name: feeds}
       lifecycle: {timeout-per-shutdown-phase: 15s}
-      ssl.bundle.pem.cluster:
-        keystore: {certificate: "file:/tls/tls.crt", private-key: "file:/tls/tls.key"}
-        truststore: {certificate: "file:/tls/ca.crt"}
-        reload-on-update: true
-    server: {port: 8080, address: "${POD_IP}", shutdown: graceful}
+    server: {port: 8080, shutdown: graceful}
     processhub:
-      partition-tolerance: {strategy: majority-quorum, majority-quorum: {initial-cluster-size: 3}}
-      migration: {strategy: hot-swap, hot-swap: {handover: true}}
-      shutdown-timeout: 60s
-      cluster:
-        port: 5701
-        bind-address: ${POD_IP}
-        member-name: ${POD_NAME}           # identifies the member when its pod is recreated with a new address
-        ssl: {bundle: cluster}
-        join:
-          mode: kubernetes
-          kubernetes: {service-dns: feeds-members}
+      preset: database
+      durability: {initialize-schema: always}      # remove this if Flyway or Liquibase creates the tables
     management:
       server.port: 8081                    # allows stopping all children, so no Service exposes it (see the NetworkPolicy)
       endpoints.web.exposure.include: health, processhub, prometheus
@@ -31,19 +18,7 @@ data:
       endpoint.health:
         show-details: always
         probes: {enabled: true, add-additional-paths: true}      # /livez and /readyz on port 8080
-        group.readiness.include: readinessState, processHub
 ---
-# Headless service through which members discover each other before they are ready.
-apiVersion: v1
-kind: Service
-metadata: {name: feeds-members}
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {app: feeds}
-  ports: [{name: members, port: 5701}]
----
-# Service for application requests.
 apiVersion: v1
 kind: Service
 metadata: {name: feeds}
@@ -52,12 +27,10 @@ spec:
   ports: [{name: http, port: 80, targetPort: http}]
 ---
 apiVersion: apps/v1
-kind: StatefulSet
+kind: Deployment
 metadata: {name: feeds}
 spec:
-  serviceName: feeds-members
   replicas: 3
-  podManagementPolicy: Parallel
   selector:
     matchLabels: {app: feeds}
   template:
@@ -68,18 +41,14 @@ spec:
       topologySpreadConstraints:           # spreads members evenly across nodes
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: DoNotSchedule
-          nodeTaintsPolicy: Honor          # excludes failed nodes from the calculation
+          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {app: feeds}
       containers:
         - name: feeds
           image: registry.example.com/feeds:1.0      # replace with your image
+          envFrom: [{secretRef: {name: feeds-database}}]
           env:
-            - name: POD_IP
-              valueFrom: {fieldRef: {fieldPath: status.podIP}}
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
             - {name: SPRING_CONFIG_ADDITIONAL_LOCATION, value: "file:/config/"}
             - {name: JAVA_TOOL_OPTIONS, value: "-XX:+ExitOnOutOfMemoryError"}
           ports:
@@ -100,12 +69,10 @@ spec:
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
-          volumeMounts: [{name: config, mountPath: /config}, {name: tls, mountPath: /tls, readOnly: true}]
+          volumeMounts: [{name: config, mountPath: /config}]
       volumes:
         - name: config
           configMap: {name: feeds}
-        - name: tls
-          secret: {secretName: feeds-tls}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -117,7 +84,7 @@ spec:
 ---
 # This policy restricts the member port (5701) to members. It restricts the management port (8081), which requires no
 # authentication, to the monitoring namespace (Prometheus).
-# Operators connect with: kubectl port-forward feeds-0 8081
+# Operators connect with: kubectl port-forward deployment/feeds 8081
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: feeds}

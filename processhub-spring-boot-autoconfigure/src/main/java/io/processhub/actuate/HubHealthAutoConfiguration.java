@@ -38,8 +38,7 @@ public final class HubHealthAutoConfiguration {
         hubs.orderedStream()
             .forEach((parts) -> entries.put(entry(parts.configSummary().hubId()),
                     new HubHealthIndicator(parts.hub(), parts.lifecycle(), parts.hub()::carrierBlockers,
-                            () -> HubHealthIndicator.detailsOf(parts.hub()), properties.failingShare(),
-                            tls.getIfAvailable())));
+                            () -> details(parts), properties.failingShare(), tls.getIfAvailable())));
         return CompositeHealthContributor.fromMap(entries);
     }
 
@@ -49,6 +48,12 @@ public final class HubHealthAutoConfiguration {
      */
     private static String entry(String hubId) {
         return hubId.replace('/', '_');
+    }
+
+    private static Map<String, Object> details(HubParts parts) {
+        Map<String, Object> details = new LinkedHashMap<>(parts.clusterProblems().get());
+        details.putAll(HubHealthIndicator.detailsOf(parts.hub()));
+        return details;
     }
 
 }

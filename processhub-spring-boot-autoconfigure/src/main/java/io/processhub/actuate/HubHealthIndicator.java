@@ -158,6 +158,9 @@ public final class HubHealthIndicator implements HealthIndicator {
      * whether a database acts as arbiter.
      */
     private String noQuorumReason(Quorum quorum) {
+        if (this.hub instanceof LocalHub local && local.isCallOnly()) {
+            return "this member only calls, and no worker is available. Check that one is running with the same processhub.hub-id, processhub.cluster.name and database.";
+        }
         String effect = "no quorum: this member runs no children and cannot start or stop any";
         if (this.hub instanceof LocalHub local && local.vitals().arbitrated()) {
             return effect + " until the arbiter database lists it as a voter and all voters confirm its lease."

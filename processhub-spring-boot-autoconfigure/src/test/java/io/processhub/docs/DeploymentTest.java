@@ -5,7 +5,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -13,15 +12,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
-import io.processhub.internal.runtime.TlsStatus;
-import io.processhub.support.TestCa;
+import io.processhub.support.PresetCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 import tools.jackson.core.type.TypeReference;
 import tools.jackson.databind.JsonNode;
@@ -37,7 +34,6 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Checks that the files in {@code docs/deploy} are consistent and that the hub accepts
@@ -69,7 +65,7 @@ class DeploymentTest {
             .orElseThrow();
     }
 
-    private final JsonNode set = manifest("StatefulSet", "feeds");
+    private final JsonNode set = manifest("Deployment", "feeds");
 
     private final JsonNode pod = this.set.at("/spec/template/spec");
 
@@ -82,34 +78,26 @@ class DeploymentTest {
     @Test
     void theSettingsInKubernetesAreKnown() {
         KnownSettings.check(this.settings);
-        assertThat(this.settings)
-            .containsEntry("processhub.partition-tolerance.majority-quorum.initial-cluster-size",
-                    this.set.at("/spec/replicas").asInt())
-            .containsEntry("processhub.cluster.bind-address", "${POD_IP}")
-            .containsEntry("processhub.cluster.member-name", "${POD_NAME}");
-        assertThat(this.pod.at("/containers/0/env/0/name").asString()).isEqualTo("POD_IP");
-        assertThat(this.pod.at("/containers/0/env/1/valueFrom/fieldRef/fieldPath").asString())
-            .isEqualTo("metadata.name");
+        assertThat(this.settings).containsEntry("processhub.preset", "database");
     }
 
-    /**
-     * Simulates the permanent loss of two of the three members. The certificates come
-     * from the commands in the manual.
-     */
+    static Map<String, Object> composeVariables() {
+        return JsonMapper.shared()
+            .convertValue(documents("compose.yaml").getFirst().at("/services/app/environment"), VARIABLES);
+    }
+
+    @Test
+    void composeUsesThePreset() {
+        assertThat(hub(composeVariables()).preset()).isEqualTo(ProcessHubProperties.Preset.DATABASE);
+    }
+
     @Tag("extended")
     @Test
-    void applicationStartsWithKubernetesSettingsAndOperatorCanResetClusterSize(@TempDir Path root) throws Exception {
-        TestCa.run(root,
-                Snippet.all()
-                    .filter((snippet) -> snippet.text().startsWith("mkdir tls"))
-                    .findFirst()
-                    .orElseThrow()
-                    .text());
-        this.settings.replaceAll((_, value) -> (value instanceof String text)
-                ? text.replace("file:/tls/", "file:" + root.resolve("tls") + "/") : value);
-        List<String> here = List.of("POD_IP=127.0.0.1", "POD_NAME=feeds-0", "server.port=0", "management.server.port=0",
-                "processhub.cluster.join.mode=single");
-        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Feeds.class)
+    void applicationStartsWithKubernetesSettings() throws Exception {
+        List<String> here = List.of("server.address=127.0.0.1", "server.port=0", "management.server.port=0",
+                "processhub.cluster.bind-address=127.0.0.1", "test.database=" + PresetCluster.inMemory());
+        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Feeds.class,
+                TestApplications.Database.class)
             .properties(this.settings)
             .run(Stream.concat(here.stream(), Stream.of(new TestCluster().properties()))
                 .map((line) -> "--" + line)
@@ -119,13 +107,12 @@ class DeploymentTest {
             assertThat(status(requests + this.pod.at("/containers/0/livenessProbe/httpGet/path").asString(), null))
                 .isEqualTo(200);
             String ready = requests + this.pod.at("/containers/0/readinessProbe/httpGet/path").asString();
-            assertThat(status(ready, null)).as("not ready without quorum").isEqualTo(503);
-            assertThat(context.getBean(TlsStatus.class).certificateExpiry()).isInTheFuture();
+            assertThat(status(ready, null)).isEqualTo(200);
             assertThat(documentedCommands()).isNotEmpty()
                 .allSatisfy((path) -> assertThat(status(management + path, null)).as(path).isEqualTo(200));
             assertThat(status(management + "/actuator/processhub/default/reset-cluster-size", "{\"members\": 1}"))
                 .isEqualTo(202);
-            await().until(() -> status(ready, null) == 200);
+
             assertThat(status(requests + "/actuator/processhub", null)).isEqualTo(404);
         }
     }
@@ -153,22 +140,10 @@ class DeploymentTest {
     }
 
     @Test
-    void podsFindEachOtherBeforeTheyAreReady() {
-        JsonNode service = manifest("Service", this.set.at("/spec/serviceName").asString());
-        assertThat(this.settings).containsEntry("processhub.cluster.join.kubernetes.service-dns",
-                service.at("/metadata/name").asString());
-        assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isTrue();
-        assertThat(service.at("/spec/clusterIP").asString()).isEqualTo("None");
-        assertThat(service.at("/spec/selector")).isEqualTo(this.set.at("/spec/template/metadata/labels"));
-        assertThat(this.set.at("/spec/podManagementPolicy").asString()).isEqualTo("Parallel");
-    }
-
-    @Test
     void onlyMembersCanReachClusterPort() {
         JsonNode rule = manifest("NetworkPolicy", "feeds").at("/spec/ingress/1");
-        assertThat(List.of(rule.at("/ports/0/port"), this.pod.at("/containers/0/ports/1/containerPort"),
-                manifest("Service", "feeds-members").at("/spec/ports/0/port")))
-            .allSatisfy((port) -> assertThat(port.asInt()).isEqualTo(this.settings.get("processhub.cluster.port")));
+        assertThat(List.of(rule.at("/ports/0/port"), this.pod.at("/containers/0/ports/1/containerPort")))
+            .allSatisfy((port) -> assertThat(port.asInt()).isEqualTo(hub(Map.of()).cluster().port()));
         assertThat(rule.at("/from/0/podSelector/matchLabels")).isEqualTo(this.set.at("/spec/selector/matchLabels"));
     }
 
@@ -178,33 +153,16 @@ class DeploymentTest {
         Duration preStop = Duration.ofSeconds(this.pod.at("/containers/0/lifecycle/preStop/sleep/seconds").asInt());
         assertThat(preStop).isPositive();
         assertThat(grace.minus(preStop)).isGreaterThanOrEqualTo(hub(Map.of()).shutdownTimeout().plus(AFTER_THE_HUB));
-        assertThat(this.settings).containsEntry("processhub.shutdown-timeout", "60s")
-            .containsEntry("spring.lifecycle.timeout-per-shutdown-phase", "15s");
-        assertThat(documents("compose.yaml").getFirst().at("/x-member/stop_grace_period").asString())
+        assertThat(this.settings).containsEntry("spring.lifecycle.timeout-per-shutdown-phase", "15s");
+        assertThat(documents("compose.yaml").getFirst().at("/services/app/stop_grace_period").asString())
             .isEqualTo(grace.minus(preStop).toSeconds() + "s");
     }
 
     @Test
     void memberExitsOnOutOfMemoryError() {
         assertThat(List.of(this.pod.at("/containers/0/env").toString(),
-                documents("compose.yaml").getFirst().at("/x-member/command").asString()))
+                documents("compose.yaml").getFirst().at("/services/app/command").asString()))
             .allSatisfy((options) -> assertThat(options).contains("-XX:+ExitOnOutOfMemoryError"));
-    }
-
-    @Test
-    void composeStartsThreeMembersThatKnowEachOther() {
-        JsonNode services = documents("compose.yaml").getFirst().path("services");
-        assertThat(services.propertyNames()).hasSize(3).allSatisfy((name) -> {
-            JsonNode service = services.path(name);
-            ProcessHubProperties hub = hub(JsonMapper.shared().convertValue(service.path("environment"), VARIABLES));
-            ClusterProperties cluster = hub.cluster();
-            assertThat(hub.partitionTolerance().strategy()).isEqualTo("majority-quorum");
-            assertThat(hub.partitionTolerance().majorityQuorum().initialClusterSize()).isEqualTo(services.size());
-            assertThat(cluster.join().mode()).isEqualTo(ClusterProperties.Join.Mode.TCP);
-            assertThat(cluster.bindAddress()).isEqualTo(name);
-            assertThat(cluster.join().members()).hasSize(services.size())
-                .contains(cluster.bindAddress() + ":" + cluster.port());
-        });
     }
 
     /** Bind the hub's properties from environment variables. */

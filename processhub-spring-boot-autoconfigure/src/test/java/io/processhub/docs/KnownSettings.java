@@ -36,10 +36,6 @@ final class KnownSettings {
     private static final Pattern ELSEWHERE = Pattern
         .compile("(.*\\.children\\[\\d+]\\.args|processhub\\.(hubs|primary|routing))\\b.*");
 
-    /** The metadata describes SSL bundles only as a map. */
-    private static final Pattern BUNDLE_VARIABLE = Pattern
-        .compile("SPRING_SSL_BUNDLE_PEM_[A-Z]+_(KEYSTORE_PRIVATEKEY|(KEY|TRUST)STORE_CERTIFICATE)");
-
     /** The type of each known property, by name. */
     private static final Map<String, String> METADATA = metadata();
 
@@ -83,7 +79,7 @@ final class KnownSettings {
     }
 
     static boolean isVariable(String name) {
-        return BUNDLE_VARIABLE.matcher(name).matches() || METADATA.keySet()
+        return METADATA.keySet()
             .stream()
             .anyMatch((property) -> name.equals(property.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT)));
     }

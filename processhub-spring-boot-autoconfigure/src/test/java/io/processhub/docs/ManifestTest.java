@@ -20,7 +20,7 @@ class ManifestTest {
 
     private final List<JsonNode> manifests = DeploymentTest.documents("kubernetes.yaml");
 
-    private final JsonNode pod = DeploymentTest.manifest("StatefulSet", "feeds").at("/spec/template");
+    private final JsonNode pod = DeploymentTest.manifest("Deployment", "feeds").at("/spec/template");
 
     private final JsonNode container = this.pod.at("/spec/containers/0");
 
@@ -57,7 +57,7 @@ class ManifestTest {
             .allSatisfy((volume) -> assertThat(this.manifests)
                 .anyMatch((manifest) -> isNamed(manifest, "ConfigMap", volume.at("/configMap/name").asString())));
         assertThat(Snippet.read(Snippet.ROOT.resolve("docs/deployment.md")))
-            .contains("create secret generic " + this.pod.at("/spec/volumes/1/secret/secretName").asString() + " ");
+            .contains("create secret generic " + this.container.at("/envFrom/0/secretRef/name").asString() + " ");
         assertThat(this.container.path("env").toString())
             .contains("\"file:" + this.container.at("/volumeMounts/0/mountPath").asString() + "/\"");
     }
@@ -84,11 +84,7 @@ class ManifestTest {
 
     @Test
     void composeSetsOnlyKnownVariables() {
-        DeploymentTest.documents("compose.yaml")
-            .getFirst()
-            .path("services")
-            .forEach((service) -> KnownSettings.checkVariables(
-                    JsonMapper.shared().convertValue(service.path("environment"), DeploymentTest.VARIABLES)));
+        KnownSettings.checkVariables(DeploymentTest.composeVariables());
         assertThat(KnownSettings.isVariable("PROCESSHUB_CLUSTER_BINDADRESS")).isFalse();
     }
 

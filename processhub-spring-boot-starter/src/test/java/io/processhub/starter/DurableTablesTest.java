@@ -1,6 +1,7 @@
 package io.processhub.starter;
 
 import java.time.Duration;
+import java.util.List;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -8,11 +9,15 @@ import io.processhub.HubProcess;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
 import io.processhub.runtime.RegistryStore;
+import io.processhub.support.MySqlServer;
+import io.processhub.support.PostgresServer;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -55,6 +60,34 @@ class DurableTablesTest {
             JdbcTemplate database = cluster.awaitRunning("clock").context().getBean(JdbcTemplate.class);
             assertThat(database.queryForList("select child_key from PROCESSHUB_CHILD", String.class))
                 .containsExactly("clock");
+        }
+    }
+
+    @Test
+    void bothToolsRunTheCompleteScriptOnEachDatabase() {
+        migrate("h2", "jdbc:h2:mem:complete;DB_CLOSE_DELAY=-1");
+        try (PostgresServer server = PostgresServer.startOrSkip()) {
+            migrate("postgresql", server.url());
+        }
+        try (MySqlServer server = MySqlServer.startOrSkip()) {
+            migrate("mysql", server.url());
+        }
+    }
+
+    /** Liquibase finds most of the tables that Flyway has created, as in an upgrade. */
+    private static void migrate(String vendor, String url) {
+        for (String tool : List.of("flyway", "liquibase")) {
+            try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+                .properties("spring." + tool + ".enabled=true", "spring.main.web-application-type=none",
+                        "eureka.client.enabled=false", "spring.datasource.url=" + url,
+                        "spring.flyway.locations=classpath:io/processhub/schema/{vendor}",
+                        "spring.liquibase.change-log=classpath:db/changelog/preset.yaml",
+                        "spring.liquibase.parameters.vendor=" + vendor, "processhub.preset=database",
+                        "processhub.durability.initialize-schema=never", "processhub.children[0].id=clock",
+                        "processhub.children[0].type=clock")
+                .start(1)) {
+                cluster.awaitRunning("clock").bean(JdbcTemplate.class).execute("drop table PROCESSHUB_MEMBER");
+            }
         }
     }
 

@@ -62,6 +62,12 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         LocalHub hub = operated.localHub();
         List<Member> members = hub.members();
         ChildCensus census = ChildCensus.of(hub.registry(), members);
+        List<Warning> warnings = warnings(hub, operated.tls());
+        operated.clusterProblems()
+            .get()
+            .values()
+            .forEach((problem) -> warnings
+                .add(new Warning("Other instances run outside this cluster", problem.toString())));
         List<MemberRow> rows = new ArrayList<>();
         for (Member member : members) {
             rows.add(new MemberRow(member.id().value(), member.labels().getOrDefault(Member.NAME_LABEL, member.name()),
@@ -75,8 +81,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         return new HubSummary(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.quorum(),
                 operated.config().strategies(), operated.config().expectedFailover(), hub.areMovesPaused(),
                 census.total(), census.states(), census.examples(), rows, census.types(), census.dots(),
-                MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings(hub, operated.tls()),
-                operated.entityTypes(),
+                MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings, operated.entityTypes(),
                 (hub.messages().database() != null) ? MessageBacklog.of(hub.vitals().messages()) : null);
     }
 

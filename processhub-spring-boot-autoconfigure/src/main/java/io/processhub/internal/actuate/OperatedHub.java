@@ -1,6 +1,8 @@
 package io.processhub.internal.actuate;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.Hub;
@@ -21,12 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param operations the hub's application API
  * @param localHub the hub's internal API, for actions on a specific member
  * @param tls the state of TLS between members, or {@code null} if it is unknown
+ * @param clusterProblems see {@link HubParts}
  */
 public record OperatedHub(HubConfigSummary config, Hub hub, ProcessHubOperations operations, LocalHub localHub,
-        @Nullable TlsStatus tls) {
+        @Nullable TlsStatus tls, Supplier<Map<String, Object>> clusterProblems) {
 
     public static OperatedHub of(HubParts parts, @Nullable TlsStatus tls) {
-        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), parts.hub(), tls);
+        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), parts.hub(), tls,
+                parts.clusterProblems());
     }
 
     /**

@@ -3,7 +3,10 @@ package io.processhub.internal.autoconfigure;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+
+import javax.sql.DataSource;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
@@ -18,15 +21,19 @@ import io.processhub.internal.hazelcast.BackupZones;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hazelcast.MemberTls;
 import io.processhub.internal.hazelcast.TlsBarrier;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.hazelcast.tls.ReloadableTlsContext;
+import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.MinMembersBarrier;
 import io.processhub.internal.runtime.HostAddress;
+import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.MemberDirectory;
 
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -37,6 +44,7 @@ import org.springframework.boot.hazelcast.autoconfigure.HazelcastConfigCustomize
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -84,16 +92,38 @@ public class HazelcastConfiguration {
                 HazelcastConfigs.tellAll(config);
             }
             LeaseCheck.requireAll(hubs, (hub) -> LeaseCheck.ofOwn(hub, HazelcastHeartbeat.of(config)));
-            return starter.start(tls.addTo(config));
+            HazelcastInstance member = starter.start(tls.addTo(config));
+            Optional.ofNullable(joining.databaseDirectory()).ifPresent((directory) -> directory.joined(member));
+            return member;
         });
     }
 
+    @Bean(DatabaseMembership.BEAN_NAME)
+    DatabaseMembership processHubDatabaseMembership(ProcessHubProperties properties, Environment environment,
+            ObjectProvider<DataSource> databases, ConfigurableListableBeanFactory beans) {
+        return DatabaseMembership.of(properties, () -> ApplicationName.of(environment, beans), databases, beans);
+    }
+
     @Bean
-    MemberTls processHubMemberTls(ProcessHubProperties properties, ObjectProvider<SslBundles> bundles) {
-        ClusterProperties.Ssl ssl = PropertyValidation.under("processhub.cluster",
-                () -> properties.cluster().ssl().validated());
-        return new MemberTls((ssl.bundle() == null) ? null : ReloadableTlsContext
-            .of(bundles.getIfAvailable(DefaultSslBundleRegistry::new), ssl.bundle(), ssl.allowedNames()));
+    CallerExit processHubCallerExit(ConfigurableApplicationContext context) {
+        return new CallerExit(context);
+    }
+
+    @Bean
+    ClusterReadiness processHubClusterReadiness(JoinConfigurer joining, ObjectProvider<HubParts> hubs,
+            ConfigurableApplicationContext context) {
+        return new ClusterReadiness(joining.databaseDirectory(), hubs, context);
+    }
+
+    @Bean
+    MemberTls processHubMemberTls(ProcessHubProperties properties, ObjectProvider<SslBundles> bundles,
+            DatabaseMembership membership) {
+        ClusterProperties.Ssl ssl = properties.cluster().ssl();
+        if (ssl.bundle() != null) {
+            return new MemberTls(ReloadableTlsContext.of(bundles.getIfAvailable(DefaultSslBundleRegistry::new),
+                    ssl.bundle(), ssl.allowedNames()));
+        }
+        return new MemberTls((membership.directory() != null) ? membership.directory().keys() : null);
     }
 
     @Bean(name = OWN, defaultCandidate = false, destroyMethod = "")
@@ -104,8 +134,10 @@ public class HazelcastConfiguration {
 
     @Bean
     JoinConfigurer processHubJoining(ProcessHubProperties properties, Environment environment,
-            ListableBeanFactory beans, ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host) {
-        return new JoinConfigurer(properties.cluster(), () -> ApplicationName.of(environment, beans), directory, host);
+            ListableBeanFactory beans, ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host,
+            DatabaseMembership membership) {
+        return new JoinConfigurer(properties.cluster(), () -> ApplicationName.of(environment, beans), directory, host,
+                membership);
     }
 
     @Bean
@@ -115,10 +147,22 @@ public class HazelcastConfiguration {
         if (properties.cluster().secret() != null) {
             any.requireSecret();
         }
+        if (properties.cluster().callOnly() && !any.cluster().isCallOnly()) {
+            throw new HubStartException(
+                    "processhub.cluster.call-only is set, but the application creates its own HazelcastInstance.",
+                    "Define a Config bean instead, or declare the instance with @Bean(defaultCandidate = false).");
+        }
         any.checkTls(tls);
         BackupZones.install(any.hazelcast(), properties.cluster().zone());
         TlsBarrier matchingTls = new TlsBarrier(tls, any.hazelcast(), nodes.stream().map(HubNode::cluster).toList());
-        return new MinMembersBarrier(() -> any.hazelcast().getCluster().getMembers().size(),
+        return new MinMembersBarrier(
+                () -> any.hazelcast()
+                    .getCluster()
+                    .getMembers()
+                    .stream()
+                    .filter((member) -> member.localMember() || !HazelcastCluster.isCallOnly(member))
+                    .toList()
+                    .size(),
                 properties.cluster().join().minMembers(), joining.maxWait(),
                 () -> AvailabilityChangeEvent.publish(context, LivenessState.CORRECT), matchingTls::await);
     }
@@ -137,6 +181,9 @@ public class HazelcastConfiguration {
     private static Config complete(Config config, ObjectProvider<HubMaps> maps,
             ObjectProvider<ProcessHubProperties> properties) {
         maps.orderedStream().forEach((some) -> some.addTo(config));
+        if (properties.getObject().cluster().callOnly()) {
+            HazelcastCluster.makeCallOnly(config);
+        }
         BackupZones.addTo(config, properties.getObject().cluster().zone());
         String secret = properties.getObject().cluster().secret();
         return (secret == null) ? config

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,6 +35,10 @@ import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.event.EventRelay;
 import io.processhub.internal.event.Hooks;
+import io.processhub.internal.hazelcast.DatabaseDirectory;
+import io.processhub.internal.hazelcast.MemberTls;
+import io.processhub.internal.hazelcast.OtherClusterDetector;
+import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.hub.HubConfigSummary;
@@ -52,6 +57,8 @@ import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.StateStore;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.CustomStores;
+import io.processhub.internal.store.jdbc.JdbcPresenceTable;
+import io.processhub.internal.store.jdbc.SqlExecutor;
 import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
@@ -160,6 +167,8 @@ public final class HubBeans {
     }
 
     DurableDatabase database() {
+        // This bean waits for the database and reports all missing tables at once.
+        shared(DatabaseMembership.class);
         return DurableDatabase.prepare(this.properties.durability(), this.properties.hubId(),
                 this.application.databases(), this.factory);
     }
@@ -407,18 +416,48 @@ public final class HubBeans {
      */
     private String startupMessage(LocalHub hub, HubSettings settings, HubNode node) {
         Config config = node.hazelcast().getConfig();
+        if (hub.isCallOnly()) {
+            return "Hub '%s' only calls from %s in cluster '%s', workers %s.".formatted(settings.hubId(),
+                    node.cluster().address(), ClusterSecret.plainName(config),
+                    hub.members().stream().map(Member::name).toList());
+        }
         return "Hub '%s' runs on %s in cluster '%s'%s, members %s, strategies %s. %s; %s.".formatted(settings.hubId(),
                 node.cluster().address(), ClusterSecret.plainName(config),
-                ClusterSecret.isIn(config) ? " with a secret" : "", hub.members().stream().map(Member::name).toList(),
-                this.properties.strategies(),
+                (ClusterSecret.isIn(config) ? " with a secret" : "")
+                        + (this.factory.getBean(MemberTls.class).isEnabled() ? " (mutual TLS)" : ""),
+                hub.members().stream().map(Member::name).toList(), this.properties.strategies(),
                 ExpectedFailover.needsQuorum(settings.partitionTolerance())
                         ? "Children run only while this member has quorum" : "No quorum is needed",
                 ExpectedFailover.of(settings, node.heartbeat()).text());
     }
 
+    OtherClusterDetector otherClusters() {
+        DurableDatabase database = get(DurableDatabase.class);
+        HubNode node = get(HubNode.class);
+        OtherClusterDetector detector = new OtherClusterDetector(
+                new JdbcPresenceTable(new SqlExecutor(database.connections(), database.timeout()),
+                        database.tables().prefix() + "STATE", database.hubId()),
+                this.properties.hubId());
+        if (!this.properties.cluster().callOnly() && !TrainingRun.isActive()) {
+            detector.start(node.hazelcast(), node.cluster().address(),
+                    get(HubSettings.class).partitionTolerance().arbiterOutage().isPresent());
+        }
+        return detector;
+    }
+
     HubParts parts() {
+        Optional<DatabaseDirectory> directory = Optional.ofNullable(shared(DatabaseMembership.class).directory());
+        Optional<OtherClusterDetector> detector = (isDurable() && !hasCustomStore())
+                ? Optional.of(get(OtherClusterDetector.class)) : Optional.empty();
         return new HubParts(get(HubConfigSummary.class), get(LocalHub.class), get(ProcessHubTemplate.class),
-                get(HubLifecycle.class), get(SpringChildTypes.class));
+                get(HubLifecycle.class), get(SpringChildTypes.class), () -> {
+                    Map<String, Object> problems = new LinkedHashMap<>();
+                    directory.map(DatabaseDirectory::problem)
+                        .ifPresent((problem) -> problems.put("unreachableMembers", problem));
+                    detector.map(OtherClusterDetector::problem)
+                        .ifPresent((problem) -> problems.put("otherCluster", problem));
+                    return problems;
+                });
     }
 
     /**

@@ -128,8 +128,8 @@ record HubNode(HazelcastInstance hazelcast, HazelcastCluster cluster) implements
     /** Report that the application's Hazelcast may accept clients or multicast. */
     static HubStartException cannotUseTls(String bean) {
         return new HubStartException(
-                "processhub.cluster.ssl.bundle is set, but the application provides " + bean
-                        + ". ProcessHub can protect only the Hazelcast member that it configures itself.",
+                "processhub.preset, processhub.cluster.ssl.generate-keys or processhub.cluster.ssl.bundle is set, but the application provides "
+                        + bean + ". ProcessHub can protect only the Hazelcast member that it configures itself.",
                 "Remove the application's Hazelcast configuration, or create its instance in a method annotated with"
                         + " @Bean(defaultCandidate = false). The hub then starts its own member, with TLS.");
     }

@@ -18,6 +18,7 @@ import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.event.EventRelay;
 import io.processhub.internal.event.Hooks;
+import io.processhub.internal.hazelcast.OtherClusterDetector;
 import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
@@ -39,6 +40,7 @@ import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
@@ -56,6 +58,9 @@ public final class HubRegistrar implements BeanRegistrar {
 
     @Override
     public void register(BeanRegistry registry, Environment environment) {
+        if (environment instanceof ConfigurableEnvironment configurable) {
+            DatabasePreset.applyTo(configurable);
+        }
         if (environment.getProperty("processhub.calls.problem-details", "").equalsIgnoreCase("true")
                 && ClassUtils.isPresent("org.springframework.http.ProblemDetail", null)) {
             registry.registerBean("processHubProblemDetails", CallProblemDetails.class,
@@ -164,6 +169,9 @@ public final class HubRegistrar implements BeanRegistrar {
             add("processHubHooks", Hooks.class, HubBeans::hooks);
             add("processHubSources", ChildSources.class, HubBeans::sources);
             add("processHubNode", HubNode.class, HubBeans::node);
+            if (store == Store.JDBC) {
+                add("processHubOtherClusters", OtherClusterDetector.class, HubBeans::otherClusters);
+            }
             add("processHubStateKeeping", StateSettings.class, HubBeans::states);
             add("processHub", LocalHub.class, HubBeans::hub);
             add("processHubProfile", HubConfigSummary.class, HubBeans::summary);

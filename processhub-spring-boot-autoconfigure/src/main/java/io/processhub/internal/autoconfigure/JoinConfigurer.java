@@ -2,9 +2,12 @@ package io.processhub.internal.autoconfigure;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.ServerSocketEndpointConfig;
+import com.hazelcast.instance.EndpointQualifier;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastDiscovery;
 import io.processhub.hazelcast.HazelcastSettings;
@@ -12,12 +15,16 @@ import io.processhub.internal.autoconfigure.properties.ClusterProperties;
 import io.processhub.internal.autoconfigure.properties.ClusterProperties.Join.Mode;
 import io.processhub.internal.autoconfigure.properties.MemberAddress;
 import io.processhub.internal.autoconfigure.properties.PropertyValidation;
+import io.processhub.internal.hazelcast.DatabaseDirectory;
+import io.processhub.internal.hazelcast.ReachableAddress;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HostAddress;
 import io.processhub.internal.runtime.MemberDirectory;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.StringUtils;
 
 /**
  * Determines where a member that ProcessHub starts listens, and how it finds the other
@@ -27,6 +34,9 @@ final class JoinConfigurer {
 
     /** The bind address that lets Spring Cloud choose a network interface. */
     static final String FIRST_NON_LOOPBACK = "first-non-loopback";
+
+    /** The bind address that selects a {@link ReachableAddress}. */
+    static final String AUTO = "auto";
 
     private static final Logger log = EscapingLogger.of(JoinConfigurer.class);
 
@@ -47,8 +57,12 @@ final class JoinConfigurer {
 
     private final ObjectProvider<HostAddress> host;
 
+    private final DatabaseMembership membership;
+
     JoinConfigurer(ClusterProperties properties, Supplier<String> applicationName,
-            ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host) {
+            ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host,
+            DatabaseMembership membership) {
+        this.membership = membership;
         this.properties = properties;
         this.applicationName = applicationName;
         this.directory = directory;
@@ -62,12 +76,18 @@ final class JoinConfigurer {
         HazelcastSettings settings = PropertyValidation.under(PREFIX,
                 () -> this.properties.toSettings(this.applicationName, toJoin(mode), address));
         Config config = HazelcastConfigs.of(settings);
+        advertise(config);
         return switch (mode) {
             case AUTO -> {
                 logPortRange(settings);
                 yield config;
             }
             case SINGLE, TCP -> config;
+            // The directory itself waits for members that start at the same time.
+            case DATABASE -> Optional.ofNullable(databaseDirectory())
+                .map((found) -> discover(found, config, address))
+                .orElse(config)
+                .setProperty("hazelcast.wait.seconds.before.join", "0");
             case DISCOVERY_CLIENT -> discover(config, address);
             case KUBERNETES ->
                 HazelcastDiscovery.inKubernetes(this.properties.join().kubernetes(), this.properties.port(), config);
@@ -105,7 +125,7 @@ final class JoinConfigurer {
             case AUTO -> HazelcastSettings.Join.AUTO;
             case SINGLE -> HazelcastSettings.Join.SINGLE;
             case TCP -> HazelcastSettings.Join.TCP;
-            case DISCOVERY_CLIENT -> HazelcastSettings.Join.DIRECTORY;
+            case DISCOVERY_CLIENT, DATABASE -> HazelcastSettings.Join.DIRECTORY;
             case KUBERNETES -> HazelcastSettings.Join.KUBERNETES;
         };
     }
@@ -126,12 +146,39 @@ final class JoinConfigurer {
             throw PropertyValidation.invalid(PREFIX + ".join.mode", "discovery-client",
                     NEEDS_COMMONS.formatted("org.springframework.cloud.client.discovery.DiscoveryClient"), null);
         }
+        return discover(found, config, address);
+    }
+
+    private static Config discover(MemberDirectory found, Config config, String address) {
         log.info("Discovering members through {}.{}", found, isLoopback(address)
                 ? " This member listens on " + address + ", which other machines cannot reach." : "");
         return HazelcastDiscovery.by(found, config);
     }
 
+    /**
+     * Return the directory in the database, or {@code null} if members are not discovered
+     * there.
+     */
+    @Nullable DatabaseDirectory databaseDirectory() {
+        return (this.properties.join().mode() == Mode.DATABASE) ? this.membership.directory() : null;
+    }
+
+    private void advertise(Config config) {
+        String advertised = this.properties.advertisedAddress();
+        if (StringUtils.hasText(advertised) && config.getAdvancedNetworkConfig()
+            .getEndpointConfigs()
+            .get(EndpointQualifier.MEMBER) instanceof ServerSocketEndpointConfig endpoint) {
+            endpoint.setPublicAddress(PropertyValidation.under(PREFIX,
+                    () -> MemberAddress.advertised(advertised, this.properties.port())));
+            // The advertised port leads to exactly one local port.
+            endpoint.setPortAutoIncrement(false);
+        }
+    }
+
     private String bindAddress(Mode mode) {
+        if (this.properties.bindAddress().equals(AUTO)) {
+            return ReachableAddress.find(this.membership.url());
+        }
         if (this.properties.bindAddress().equals(FIRST_NON_LOOPBACK)) {
             return nonLoopback();
         }

@@ -7,6 +7,7 @@ import java.util.function.Function;
 
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
+import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.DynamicQuorum;
@@ -122,9 +123,13 @@ record LeaseCheck(HubSettings settings, HazelcastHeartbeat heartbeat, String int
 
     private void addOutage(List<String> conflicts) {
         Duration least = this.settings.lease().duration().multipliedBy(LEASES_IN_OUTAGE);
-        if (this.settings.partitionTolerance() instanceof DatabaseArbiter strategy
-                && strategy.outage().compareTo(least) < 0) {
-            conflicts.add(OUTAGE_NAME + " is " + text(strategy.outage()) + ", less than " + LEASES_IN_OUTAGE + " times "
+        Duration outage = switch (this.settings.partitionTolerance()) {
+            case DatabaseArbiter strategy -> strategy.outage();
+            case LoneVoterArbiter strategy -> strategy.outage();
+            default -> least;
+        };
+        if (outage.compareTo(least) < 0) {
+            conflicts.add(OUTAGE_NAME + " is " + text(outage) + ", less than " + LEASES_IN_OUTAGE + " times "
                     + LEASE_NAME + ", " + text(this.settings.lease().duration())
                     + ": members would stop their children before they could query the database again. Set "
                     + OUTAGE_NAME + " to " + text(wholeSeconds(least)) + " or more.");

@@ -22,6 +22,9 @@ final class OldPlatform implements ApplicationContextInitializer<ConfigurableApp
     @Override
     public void initialize(ConfigurableApplicationContext context) {
         check(SpringBootVersion.getVersion(), Runtime.version().feature());
+        // A separate initializer would be loaded before the check, which fails on an old
+        // JVM.
+        DatabasePreset.applyTo(context.getEnvironment());
     }
 
     static void check(String boot, int java) {

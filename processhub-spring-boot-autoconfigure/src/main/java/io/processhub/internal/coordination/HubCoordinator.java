@@ -340,7 +340,7 @@ public final class HubCoordinator {
                 }
             }
             case Message.Operate _, Message.PollSource _, Message.SourcePolled _, Message.Watching _, Message.Stalls _,
-                    CallMessage _ -> {
+                    Message.PollWorker _, Message.WorkerStatus _, Message.RegistryBuckets _, CallMessage _ -> {
                 // These messages bypass the coordinator.
             }
         }

@@ -31,9 +31,17 @@ public final class DirectoryDiscoveryStrategy extends AbstractDiscoveryStrategy 
 
     private final MemberDirectory directory;
 
-    private DirectoryDiscoveryStrategy(MemberDirectory directory, ILogger logger) {
+    private final Address self;
+
+    private DirectoryDiscoveryStrategy(MemberDirectory directory, Address self, ILogger logger) {
         super(logger, Map.of());
         this.directory = directory;
+        this.self = self;
+    }
+
+    @Override
+    public void start() {
+        this.directory.register(InetSocketAddress.createUnresolved(this.self.getHost(), this.self.getPort()));
     }
 
     @Override
@@ -67,7 +75,7 @@ public final class DirectoryDiscoveryStrategy extends AbstractDiscoveryStrategy 
         @SuppressWarnings("rawtypes") // as Hazelcast has it
         public DiscoveryStrategy newDiscoveryStrategy(DiscoveryNode self, ILogger logger,
                 Map<String, Comparable> properties) {
-            return new DirectoryDiscoveryStrategy(this.directory, logger);
+            return new DirectoryDiscoveryStrategy(this.directory, self.getPrivateAddress(), logger);
         }
 
         @Override

@@ -18,7 +18,8 @@ public final class HazelcastBackups {
     public static boolean areComplete(HazelcastInstance member) {
         PartitionService partitions = member.getPartitionService();
         long owners = partitions.getPartitions().stream().map(Partition::getOwner).distinct().count();
-        return owners == member.getCluster().getMembers().size() && partitions.isClusterSafe();
+        return owners == member.getCluster().getMembers().stream().filter((other) -> !other.isLiteMember()).count()
+                && partitions.isClusterSafe();
     }
 
 }

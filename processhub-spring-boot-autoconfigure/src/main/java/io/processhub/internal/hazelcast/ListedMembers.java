@@ -104,7 +104,7 @@ public final class ListedMembers extends TcpIpConfig {
         }
     }
 
-    static String format(String host, int port) {
+    public static String format(String host, int port) {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 

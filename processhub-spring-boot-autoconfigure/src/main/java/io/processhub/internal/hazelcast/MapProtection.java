@@ -32,7 +32,8 @@ public final class MapProtection {
     public static void awaitFirstEvaluation(HazelcastInstance hazelcast, String hubId, MapQuorum quorum)
             throws InterruptedException {
         String name = HazelcastConfigs.registryName(hubId);
-        if (!hazelcast.getConfig().getSplitBrainProtectionConfigs().containsKey(name)) {
+        if (hazelcast.getConfig().isLiteMember()
+                || !hazelcast.getConfig().getSplitBrainProtectionConfigs().containsKey(name)) {
             return;
         }
         SplitBrainProtection protection = hazelcast.getSplitBrainProtectionService().getSplitBrainProtection(name);

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 import com.hazelcast.config.Config;
+import io.processhub.internal.hazelcast.tls.GeneratedKeys;
 import io.processhub.internal.hazelcast.tls.TlsContext;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.TlsStatus;
@@ -108,7 +109,7 @@ public final class MemberTls implements TlsStatus {
     @Override
     public @Nullable Instant certificateExpiry() {
         TlsContext context = context();
-        return (context != null) ? context.expiry() : null;
+        return (context != null && !(this.contexts instanceof GeneratedKeys)) ? context.expiry() : null;
     }
 
     @Override

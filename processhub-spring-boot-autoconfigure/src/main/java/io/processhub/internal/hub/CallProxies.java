@@ -1,5 +1,6 @@
 package io.processhub.internal.hub;
 
+import java.lang.reflect.Proxy;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
@@ -7,8 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import io.processhub.CallOptions;
+import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.Handover;
 import io.processhub.Hub;
@@ -23,7 +26,10 @@ import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.core.ResolvableType;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Creates client proxies and sends calls to children. Each call looks up the current
@@ -62,7 +68,42 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
 
     @Override
     public <T> T entity(Class<T> api, String id, CallOptions options) {
-        return clientWithOptions(api, entityKey(api, id, options), options.withDeclaredExceptions());
+        return whenTypesAreKnown(api,
+                () -> clientWithOptions(api, entityKey(api, id, options), options.withDeclaredExceptions()));
+    }
+
+    /**
+     * Create an object now or, if this member only calls and has met no worker yet, when
+     * it is used. A constructor can then request it.
+     */
+    private <T> T whenTypesAreKnown(Class<T> api, Supplier<T> factory) {
+        if (!awaitsWorker()) {
+            return factory.get();
+        }
+        SingletonSupplier<T> target = SingletonSupplier.of(factory);
+        return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] { api }, (proxy, method, args) -> {
+            if (ReflectionUtils.isObjectMethod(method)) {
+                return ReflectionUtils.isEqualsMethod(method) ? proxy == args[0] : method.invoke(target);
+            }
+            return AopUtils.invokeJoinpointUsingReflection(target.obtain(), method, args);
+        }));
+    }
+
+    private boolean awaitsWorker() {
+        WorkerView workers = this.hub.run().workers();
+        return workers != null && !workers.hasMetWorker();
+    }
+
+    /**
+     * Return the workers' types that implement an interface, if this member only calls.
+     */
+    private List<String> workerTypes(Class<?> api, boolean entities) {
+        if (awaitsWorker()) {
+            throw new ChildCallException(ChildKey.of(api.getName()), ChildCallException.Reason.NO_QUORUM,
+                    "The child type cannot be looked up, because " + WorkerView.NO_WORKER + ". Retry later.", null);
+        }
+        WorkerView workers = this.hub.run().workers();
+        return (workers != null) ? workers.typesOf(api, entities) : List.of();
     }
 
     @Override
@@ -74,8 +115,10 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
     }
 
     @Override
+    @SuppressWarnings("unchecked")
     public <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType) {
-        return entities(EntityKeys.type(entityKey(api, "any", CallOptions.defaults())), stateType);
+        return whenTypesAreKnown(StoredEntities.class,
+                () -> entities(EntityKeys.type(entityKey(api, "any", CallOptions.defaults())), stateType));
     }
 
     @Override
@@ -122,7 +165,7 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                                 .toClass()))
                         .toList());
         String obstacle = "no such child exists, and no child type implements " + target.api().getName();
-        for (String type : candidates) {
+        for (String type : candidates.isEmpty() ? workerTypes(target.api(), false) : candidates) {
             obstacle = obstacle(type, method);
             if (obstacle == null) {
                 return key;
@@ -159,10 +202,13 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
     private ChildKey entityKey(Class<?> api, String id, CallOptions options) {
         List<String> local = this.types.entityTypes(api);
         String type = options.entityType();
+        if (type == null && local.isEmpty()) {
+            local = workerTypes(api, true);
+        }
         if (type == null && local.size() != 1) {
-            throw new IllegalArgumentException(local.isEmpty()
-                    ? "No entity type implements " + api.getName() + ". Annotate its class with @HubProcess and an"
-                            + " idleTimeout, or use CallOptions.withEntityType if only other members have the class."
+            throw new IllegalArgumentException(local.isEmpty() ? "No entity type implements " + api.getName()
+                    + ". Annotate its class with @HubProcess and an"
+                    + " idleTimeout. If only other members have the class, set processhub.cluster.call-only on this one."
                     : "The entity types " + local + " all implement " + api.getName()
                             + ". Select one with CallOptions.withEntityType.");
         }
@@ -175,8 +221,9 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
     }
 
     private boolean isKnownElsewhere(String type) {
-        return !type.isBlank() && !type.contains("/")
-                && this.hub.members().stream().anyMatch((member) -> member.application().types().contains(type));
+        return !type.isBlank() && !type.contains("/") && (awaitsWorker()
+                || workerTypes(Object.class, true).contains(type) || workerTypes(Object.class, false).contains(type)
+                || this.hub.members().stream().anyMatch((member) -> member.application().types().contains(type)));
     }
 
 }

@@ -8,13 +8,17 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
-record ClusterEventDispatcher(HubRun run, StateMaintenance maintenance,
-        SourceRefreshes refreshes) implements Cluster.Listener {
+record ClusterEventDispatcher(HubRun run, StateMaintenance maintenance, SourceRefreshes refreshes,
+        CallerUpdates callers) implements Cluster.Listener {
+
+    @Override
+    public void anyNodeChanged(String self, List<String> nodes) {
+        this.run.notifications().nodesChanged(self, nodes);
+        this.callers.nodesChanged(nodes);
+    }
 
     @Override
     public void nodesChanged(String self, List<String> nodes) {
-
-        this.run.notifications().nodesChanged(self, nodes);
         this.maintenance.nodesChanged(nodes);
         this.run.post(new CoordinatorInput.NodesChanged(self, nodes));
     }
@@ -33,6 +37,7 @@ record ClusterEventDispatcher(HubRun run, StateMaintenance maintenance,
                 this.run.post(new CoordinatorInput.Received(hello));
             }
             case Message.Watching watching -> this.run.notifications().receive(watching);
+            case Message.PollWorker poll -> this.callers.receive(poll);
             case Message.Stalls report -> this.run.stalls().receive(report);
             case CallMessage call -> this.run.calls().receive(call);
             case Message.Operate command -> this.run.operatorCommands().receive(command);

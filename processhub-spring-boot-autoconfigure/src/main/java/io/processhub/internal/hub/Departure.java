@@ -63,7 +63,7 @@ final class Departure {
     }
 
     void drainOnce(Duration timeout) throws InterruptedException {
-        if (!this.handedOver) {
+        if (!this.handedOver && this.run.workers() == null) {
             this.handedOver = true;
             leave("a stop was requested");
             this.drain.await(timeout);
@@ -75,6 +75,7 @@ final class Departure {
      * @return a future that completes when the drain is complete
      */
     CompletableFuture<Void> drain() {
+        this.run.gate().requireWorker();
         if (this.run.gate().isOpen()) {
             leave("a drain was requested");
         }

@@ -45,7 +45,7 @@ public final class HubLifecycle
      * the web server's graceful shutdown, which runs at {@code DEFAULT_PHASE - 1024}, has
      * completed all requests.
      */
-    static final int PHASE = DEFAULT_PHASE - 1536;
+    public static final int PHASE = DEFAULT_PHASE - 1536;
 
     private final LocalHub hub;
 
@@ -148,7 +148,7 @@ public final class HubLifecycle
      */
     private void awaitRunners() {
         try {
-            if (!this.ready.await(this.startupTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!this.hub.isCallOnly() && !this.ready.await(this.startupTimeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 log.warn("An application runner has not returned after {} (processhub.startup-timeout). "
                         + "Starting children without waiting for it.", this.startupTimeout);
                 takeChildren();
@@ -278,6 +278,9 @@ public final class HubLifecycle
     }
 
     private void startChildren() {
+        if (this.hub.isCallOnly()) {
+            return;
+        }
         this.sources.begin(this.hub, this.operations, this.hub.run().requests()::startListed, this.store);
     }
 

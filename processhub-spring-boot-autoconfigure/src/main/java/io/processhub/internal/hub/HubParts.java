@@ -1,5 +1,8 @@
 package io.processhub.internal.hub;
 
+import java.util.Map;
+import java.util.function.Supplier;
+
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.type.ChildTypes;
 
@@ -11,8 +14,10 @@ import io.processhub.internal.type.ChildTypes;
  * @param operations the application's view of the same hub
  * @param lifecycle starts and stops the hub
  * @param types the child types available on this member
+ * @param clusterProblems describes the members that use the database but are outside this
+ * cluster, by health detail
  */
 public record HubParts(HubConfigSummary configSummary, LocalHub hub, ProcessHubOperations operations,
-        HubLifecycle lifecycle, ChildTypes types) {
+        HubLifecycle lifecycle, ChildTypes types, Supplier<Map<String, Object>> clusterProblems) {
 
 }

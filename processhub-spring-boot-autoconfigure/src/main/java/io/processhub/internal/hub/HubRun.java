@@ -156,6 +156,14 @@ final class HubRun {
 
     private final HubStores store;
 
+    private final CallerUpdates callers;
+
+    /**
+     * Takes the place of the coordinator on a member that only calls; otherwise
+     * {@code null}.
+     */
+    private final @Nullable WorkerView workers;
+
     private @Nullable LoadMeter loadMeter;
 
     /**
@@ -189,7 +197,10 @@ final class HubRun {
         this.coordinator = new HubCoordinator(settings, this.self, this.view, listener::wants, firstNumber);
         GuardedStrategies strategies = new GuardedStrategies(this.coordinator.effectiveSettings());
         this.ownership = new Ownership(strategies, strategies, this.view, this.coordinator::load);
-        this.gate = new RequestGate(this.hubId, self.id(), this.coordinator);
+        this.gate = new RequestGate(this.hubId, self.id(), this.coordinator, cluster.isCallOnly());
+        this.callers = new CallerUpdates(this, this.view, cluster, types);
+        this.workers = cluster.isCallOnly() ? new WorkerView(self, cluster, this.view, this.ownership, watches::changed)
+                : null;
 
         this.locator = new ChildLocator(self.id(), this.coordinator, this.ownership, this.view, map, this.gate);
         this.operatorCommands = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate,
@@ -202,8 +213,10 @@ final class HubRun {
         ChildObserver guardedObserver = new GuardedObserver(
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
         this.calls = new HubCalls(this.hubId,
-                new CallRoutes(self.id(), this.view, this.coordinator::members, () -> this.coordinator.quorum().held(),
-                        this.locator::read, this.entities::activate, this.locator::activatingMember, this::isRejoining),
+                (this.workers != null) ? this.workers.routes(this.locator)
+                        : new CallRoutes(self.id(), this.view, this.coordinator::members,
+                                () -> this.coordinator.quorum().held(), this.locator::read, this.entities::activate,
+                                this.locator::activatingMember, this::isRejoining),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
         this.delivery = new MessageDelivery(self.id(), states, types.json(), this.calls, (key) -> mailbox(key, false));
@@ -263,7 +276,7 @@ final class HubRun {
     }
 
     /** Return whether this member may activate entities and start schedules. */
-    private boolean isReady() {
+    boolean isReady() {
         return this.gate.isOpen() && this.coordinator.quorum().held() && !isRejoining(System.nanoTime());
     }
 
@@ -292,7 +305,9 @@ final class HubRun {
     }
 
     void post(CoordinatorInput signal) {
-        this.loop.post(signal);
+        if (this.workers == null) {
+            this.loop.post(signal);
+        }
     }
 
     /**
@@ -304,12 +319,16 @@ final class HubRun {
      * @throws IllegalStateException if a hub with the same ID is already listening
      */
     void start(@Nullable MemberId before, boolean waits, SourceRefreshes refreshes) throws InterruptedException {
+        if (this.workers != null) {
+            startCalling(this.workers);
+            return;
+        }
         if (waits) {
             this.awaitingApplication.set(true);
             post(new CoordinatorInput.Cordon(true));
         }
         this.gate.open();
-        this.cluster.open(new ClusterEventDispatcher(this, this.maintenance, refreshes));
+        this.cluster.open(new ClusterEventDispatcher(this, this.maintenance, refreshes, this.callers));
         if (before != null) {
             // Mark this member's previous ID as departed. No other member reports that,
             // so its children would otherwise wait ten seconds for a takeover.
@@ -337,12 +356,31 @@ final class HubRun {
             Polling.await(this.coordinator.registry().synchronizer()::hasScanned, HANDSHAKE_TIMEOUT);
         }
         this.timer.add("renew the watches", this.notifications);
+        this.timer.add("inform the members that only call", this.callers);
         this.timer.add("report blocked and stalled children", this.stalls);
         this.timer.add("start or remove schedules", this.schedules);
         LoadSampling sampling = this.ownership.distribution().loadSampling();
         if (sampling != null) {
             this.loadMeter = new LoadMeter(this.hubId, sampling, this::shareOfChildren, this::post);
         }
+    }
+
+    private void startCalling(WorkerView view) throws InterruptedException {
+        this.gate.open();
+        this.cluster.open(new CallerEventDispatcher(this, view, this.cluster));
+        this.timer.add("poll the workers", view);
+        this.timer.add("renew the watches", this.notifications);
+        Polling.await(view::isSettled, FIRST_SYNC_TIMEOUT);
+    }
+
+    @Nullable WorkerView workers() {
+        return this.workers;
+    }
+
+    /** Return whether this member has received the registry. */
+    boolean hasRegistry() {
+        return (this.workers != null) ? this.workers.hasRegistry()
+                : this.coordinator.registry().firstSync().isComplete();
     }
 
     /**

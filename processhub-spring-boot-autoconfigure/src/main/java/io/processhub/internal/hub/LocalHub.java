@@ -104,8 +104,7 @@ public final class LocalHub implements Hub {
         this.types = types;
         this.states = states.store();
         this.reader = new StateReader(states, types);
-        this.watches = new Watches(this.reader, (key) -> registry().find(key),
-                () -> isAlive() && run().coordinator().registry().firstSync().isComplete(),
+        this.watches = new Watches(this.reader, (key) -> registry().find(key), () -> isAlive() && run().hasRegistry(),
                 (key) -> run().notifications().interestChanged(key));
         this.runs = (number) -> new HubRun(number, settings,
                 boot(settings, cluster, weight, labels, withSchedules(application, types)), cluster, map, states, types,
@@ -332,7 +331,8 @@ public final class LocalHub implements Hub {
 
     @Override
     public void refresh() {
-        this.run.requests().refresh();
+        Optional.ofNullable(this.run.workers())
+            .ifPresentOrElse(WorkerView::refreshSources, this.run.requests()::refresh);
     }
 
     @Override
@@ -455,7 +455,8 @@ public final class LocalHub implements Hub {
 
     @Override
     public List<Member> members() {
-        return this.run.coordinator().members();
+        WorkerView workers = this.run.workers();
+        return (workers != null) ? workers.members() : this.run.coordinator().members();
     }
 
     @Override
@@ -475,7 +476,13 @@ public final class LocalHub implements Hub {
 
     @Override
     public Quorum quorum() {
-        return this.run.coordinator().quorum();
+        WorkerView workers = this.run.workers();
+        return (workers != null) ? workers.quorum() : this.run.coordinator().quorum();
+    }
+
+    /** Return whether this member only calls the children of other members. */
+    public boolean isCallOnly() {
+        return this.cluster.isCallOnly();
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Optional;
 import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.NoQuorumException;
+import io.processhub.ProcessHubException;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.mailbox.ChildThread;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,8 @@ final class RequestGate {
 
     private final HubCoordinator coordinator;
 
+    private final boolean callOnly;
+
     private volatile boolean open;
 
     private volatile boolean callable;
@@ -30,7 +33,8 @@ final class RequestGate {
     private volatile @Nullable String endedBecause;
 
     /** Create a gate that is closed. */
-    RequestGate(String hubId, MemberId self, HubCoordinator coordinator) {
+    RequestGate(String hubId, MemberId self, HubCoordinator coordinator, boolean callOnly) {
+        this.callOnly = callOnly;
         this.self = self;
         this.hubId = hubId;
         this.coordinator = coordinator;
@@ -82,8 +86,19 @@ final class RequestGate {
         return Optional.ofNullable(this.endedBecause);
     }
 
+    /** Throw if this member only calls. */
+    void requireWorker() {
+        if (this.callOnly) {
+            throw new ProcessHubException(
+                    "This member only calls, sends and watches (processhub.cluster.call-only), so it cannot manage the children or members of hub '"
+                            + this.hubId
+                            + "'. Do that on a worker, for example in a called child or through a ChildSource.");
+        }
+    }
+
     /** Throw if the hub is not running. */
     void requireOpen() {
+        requireWorker();
         if (!this.open) {
             throw closed();
         }
@@ -102,6 +117,7 @@ final class RequestGate {
      * for those children to stop anyway.
      */
     void requireChanges() {
+        requireWorker();
         if (!this.open && !(this.callable && (this.forwarding || ChildThread.isCurrent())
                 && !this.coordinator.hasEnded() && hasRemainingMembers())) {
             throw closed();
@@ -123,6 +139,12 @@ final class RequestGate {
 
     /** Throw if no child can be called from this member. */
     void requireCalls() {
+        if (this.callOnly) {
+            if (!this.open) {
+                throw closed();
+            }
+            return;
+        }
         // A leaving member can still call children, but only while another member remains
         // to run them.
         if (this.open || !this.callable || !hasRemainingMembers()) {

@@ -19,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * A message between members. Messages may be lost, delayed, duplicated or reordered, so
  * correctness never depends on the delivery of a single message.
  */
-public sealed interface Message permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse,
-        Message.MoveChild, Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren,
-        Message.ChildrenPrepared, Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest,
-        Message.SyncRequest, Message.SyncEnd, Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled,
-        Message.Watching, Message.Stalls, VotingMessage, CallMessage {
+public sealed interface Message
+        permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse, Message.MoveChild,
+        Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
+        Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
+        Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, Message.Watching, Message.Stalls,
+        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, VotingMessage, CallMessage {
 
     /**
      * The protocol version that this release announces, and the oldest that it works
@@ -307,6 +308,34 @@ public sealed interface Message permits Message.Hello, Message.Goodbye, Message.
      * @param blocked the calls and callbacks that have been blocked the longest
      */
     record Stalls(MemberId member, Map<String, Long> stalled, List<BlockedCode> blocked) implements Message {
+    }
+
+    /**
+     * Requests a {@link WorkerStatus} for a member that only calls.
+     *
+     * @param digest the digest of its view if it also requests {@link RegistryBuckets},
+     * otherwise empty
+     */
+    record PollWorker(String replyTo, List<Long> digest) implements Message {
+    }
+
+    /**
+     * Describes a worker to a member that only calls.
+     *
+     * @param serving whether it has a quorum and the registry, and is not leaving
+     * @param entityTypes the names of the interfaces that each entity type implements
+     * @param childTypes the same for the other types
+     */
+    record WorkerStatus(Member member, boolean serving, Map<String, List<String>> entityTypes,
+            Map<String, List<String>> childTypes) implements Message {
+    }
+
+    /**
+     * Replaces some buckets in the view of a member that only calls.
+     *
+     * @param more whether further buckets differ
+     */
+    record RegistryBuckets(List<Long> buckets, List<ChildRecord> records, boolean more) implements Message {
     }
 
 }

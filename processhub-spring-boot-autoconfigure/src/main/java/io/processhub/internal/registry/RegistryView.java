@@ -66,8 +66,16 @@ public final class RegistryView implements Hub.Registry {
         }
         ChildRecord row = (old == null) ? newer : sharingSpec(newer.withLaterSpecOf(old), old.spec());
         this.rows.put(row.key(), row);
-        account(old, row);
+        account(row.key(), old, row);
         return true;
+    }
+
+    /**
+     * Overwrite or remove a record, whatever its version. This is for a view that mirrors
+     * another one.
+     */
+    public void mirror(ChildKey key, @Nullable ChildRecord row) {
+        account(key, (row != null) ? this.rows.put(key, row) : this.rows.remove(key), row);
     }
 
     /**
@@ -122,14 +130,14 @@ public final class RegistryView implements Hub.Registry {
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate")
-    private void account(@Nullable ChildRecord old, ChildRecord row) {
+    private void account(ChildKey key, @Nullable ChildRecord old, @Nullable ChildRecord row) {
         ChildRecord before = (old == null || old.isRemoved()) ? null : old;
-        ChildRecord after = row.isRemoved() ? null : row;
-        this.digest[bucket(row.key())] += fingerprint(row) - fingerprint(old);
+        ChildRecord after = (row == null || row.isRemoved()) ? null : row;
+        this.digest[bucket(key)] += fingerprint(row) - fingerprint(old);
         this.live += ((after == null) ? 0 : 1) - ((before == null) ? 0 : 1);
-        reindex(this.byTag, row.key(), (before == null) ? Set.of() : before.spec().tags(),
+        reindex(this.byTag, key, (before == null) ? Set.of() : before.spec().tags(),
                 (after == null) ? Set.of() : after.spec().tags());
-        reindex(this.byMetadata, row.key(), metadata(before), metadata(after));
+        reindex(this.byMetadata, key, metadata(before), metadata(after));
     }
 
     private static Set<Map.Entry<String, String>> metadata(@Nullable ChildRecord row) {

@@ -51,8 +51,8 @@ public interface Cluster {
 
     /**
      * Remove a node that this node can reach but other nodes cannot. The node may rejoin.
-     * This affects the whole cluster only if it is called on the oldest node; on any
-     * other node, the effect is local.
+     * This affects the whole cluster only if it is called on the oldest node that runs
+     * children; on any other node, the effect is local.
      */
     void remove(String node);
 
@@ -70,15 +70,24 @@ public interface Cluster {
         return false;
     }
 
+    /** Return whether this node only calls the children of other nodes. */
+    default boolean isCallOnly() {
+        return false;
+    }
+
     /** Receives cluster events. */
     interface Listener {
 
         /**
          * Called when the set of nodes has changed.
          * @param self this node
-         * @param nodes all nodes, oldest first
+         * @param nodes all nodes, oldest first, except other nodes that only call
          */
         void nodesChanged(String self, List<String> nodes);
+
+        /** Called when any node has joined or left, including one that only calls. */
+        default void anyNodeChanged(String self, List<String> nodes) {
+        }
 
         /**
          * Called when map partitions start or finish migrating to nodes that have joined.

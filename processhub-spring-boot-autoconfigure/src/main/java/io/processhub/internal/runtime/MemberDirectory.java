@@ -23,4 +23,11 @@ public interface MemberDirectory {
      */
     boolean listsThisApplication();
 
+    /**
+     * Publish the address of this member, which now listens, unless something else
+     * registers it.
+     */
+    default void register(InetSocketAddress self) {
+    }
+
 }

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** The state of TLS between members, for health details and meters. */
 public interface TlsStatus {
 
-    /** Return when this member's certificate expires, or {@code null} if TLS is off. */
+    /**
+     * Return when this member's certificate expires, or {@code null} if it has no SSL
+     * bundle.
+     */
     @Nullable Instant certificateExpiry();
 
     /** Return the peers whose TLS settings do not match: the cause by address. */

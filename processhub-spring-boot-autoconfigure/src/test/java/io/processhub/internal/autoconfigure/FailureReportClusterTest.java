@@ -50,7 +50,7 @@ class FailureReportClusterTest {
                     negative-window  | 3:13 | 'processhub.restart.within'                | '-1s'                | PT-1S (expected: more than 0, at most 365 days)
                     no-such-port     | 3:11 | 'processhub.cluster.port'                  | '99999'              | 99999 (expected: 1 to 65535)
                     unknown-mode     | 3:11 | 'processhub.restart.mode'                  | 'always'             | (expected: permanent, transient, temporary)
-                    misspelt-mode    | 4:13 | 'processhub.cluster.join.mode'             | 'tpc'                | (expected: auto, single, tcp, discovery-client, kubernetes); did you mean 'tcp'?
+                    misspelt-mode    | 4:13 | 'processhub.cluster.join.mode'             | 'tpc'                | (expected: auto, single, tcp, discovery-client, kubernetes, database); did you mean 'tcp'?
                     misspelt-option  | 4:16 | 'processhub.migration.hot-swap.handovr'    | 'true'               | There is no setting 'handovr' here (expected: retention, handover,
                     misspelt-group   | 3:15 | 'processhub.migratoin.strategy'            | 'hot-swap'           | There is no setting 'migratoin' here; did you mean 'migration'?
                     misspelt-store   | 3:12 | 'processhub.durability.store'              | 'jbdc'               | (expected: none, jdbc, custom); did you mean 'jdbc'?

@@ -52,7 +52,8 @@ class RequestsTest {
             new HubCoordinator(
                     new HubSettings("hub", new ConsistentHashing(), new Singularity(), new ColdSwap(), new PubSub(),
                             new Divergence(), LeaseSettings.DEFAULT, RestartPolicy.DEFAULT),
-                    new Member(SELF, "node-a", "a"), this.view, (kind) -> true, 0));
+                    new Member(SELF, "node-a", "a"), this.view, (kind) -> true, 0),
+            false);
 
     private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(), this.view, Runnable::run,
             this.signals::add);

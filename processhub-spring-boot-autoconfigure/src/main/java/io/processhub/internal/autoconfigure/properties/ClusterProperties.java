@@ -23,7 +23,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * is tcp or kubernetes, the first free port of ten consecutive ports is used.
  * @param bindAddress Address on which this member listens for other members. Unless TLS
  * is on or a secret is set, any process that can reach it can join. Use
- * first-non-loopback for the address found by Spring Cloud Commons' InetUtils.
+ * first-non-loopback for the address found by Spring Cloud Commons' InetUtils, or auto
+ * for the address from which this machine reaches the database or else its default route.
+ * @param advertisedAddress Address (host or host:port) at which other members reach this
+ * one, if that differs from the address and port on which it listens.
  * @param name Name of the cluster. Only members with the same cluster name join each
  * other. Defaults to the name of the application, or of its main class.
  * @param secret Shared secret that a member needs to join the cluster. Must be the same
@@ -45,12 +48,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * have a zone, backups and the replicas of a child are placed in different zones. Also
  * sets the label "zone". Not set by default.
  * @param ssl Mutual TLS between members.
+ * @param callOnly Whether this member only calls, sends messages to and watches the
+ * children of other members. It then runs no children, stores no data, has no vote, and
+ * does not keep the JVM alive.
  */
 public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("127.0.0.1") String bindAddress,
-        @Nullable String name, @Nullable String secret, @DefaultValue("1") int backups, @DefaultValue Join join,
-        @DefaultValue("1s") Duration heartbeatInterval, @DefaultValue("5s") Duration heartbeatTimeout,
-        @DefaultValue("1.0") double weight, @DefaultValue Map<String, String> labels, @Nullable String memberName,
-        @Nullable String zone, @DefaultValue Ssl ssl) {
+        @Nullable String advertisedAddress, @Nullable String name, @Nullable String secret,
+        @DefaultValue("1") int backups, @DefaultValue Join join, @DefaultValue("1s") Duration heartbeatInterval,
+        @DefaultValue("5s") Duration heartbeatTimeout, @DefaultValue("1.0") double weight,
+        @DefaultValue Map<String, String> labels, @Nullable String memberName, @Nullable String zone,
+        @DefaultValue Ssl ssl, @DefaultValue("false") boolean callOnly) {
 
     private static final int LAST_PORT = 65_535;
 
@@ -79,8 +86,13 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      * @param allowedNames Names of which a peer's certificate must have at least one, as
      * its common name or as a DNS or URI subject alternative name. An asterisk matches
      * any characters. If empty, every certificate from a trusted CA is accepted.
+     * @param generateKeys Whether to use mutual TLS 1.3 with keys that the members
+     * generate, and to trust the certificates that they publish in the database. An SSL
+     * bundle takes precedence.
+     * @param keyRotation Time after which a member replaces its generated key.
      */
-    public record Ssl(@Nullable String bundle, @DefaultValue List<String> allowedNames) {
+    public record Ssl(@Nullable String bundle, @DefaultValue List<String> allowedNames,
+            @DefaultValue("false") boolean generateKeys, @DefaultValue("24h") Duration keyRotation) {
 
         public Ssl {
             allowedNames = allowedNames.stream().map(String::strip).toList();
@@ -91,6 +103,7 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
          * @throws IllegalArgumentException if a property is invalid
          */
         public Ssl validated() {
+            check(this.keyRotation.toSeconds() >= 1, "ssl.key-rotation", this.keyRotation, "at least 1 s");
             check(this.bundle == null || !this.bundle.isBlank(), "ssl.bundle", "blank",
                     "the name of an SSL bundle; remove the property to turn TLS off");
             check(this.bundle != null || this.allowedNames.isEmpty(), "ssl.allowed-names", this.allowedNames,
@@ -145,7 +158,10 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
             DISCOVERY_CLIENT,
 
             /** Join the pods found by Hazelcast's Kubernetes discovery. */
-            KUBERNETES
+            KUBERNETES,
+
+            /** Join the members that are listed in the application's database. */
+            DATABASE
 
         }
 
@@ -173,9 +189,9 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
                 "an address of this machine" + (address.equals("0.0.0.0") ? ", not the wildcard address" : ""));
         HazelcastSettings defaults = HazelcastSettings.DEFAULT;
         int portCount = Math.clamp(LAST_PORT + 1L - this.port, 1, defaults.portCount());
-        return new HazelcastSettings((this.name != null && !this.name.isBlank()) ? this.name : applicationName.get(),
-                address, this.port, portCount, join, this.join.members, this.backups, this.heartbeatInterval,
-                this.heartbeatTimeout, defaults.mergeInterval(), defaults.callTimeout(), defaults.shutdownTimeout());
+        return new HazelcastSettings(nameOr(applicationName), address, this.port, portCount, join, this.join.members,
+                this.backups, this.heartbeatInterval, this.heartbeatTimeout, defaults.mergeInterval(),
+                defaults.callTimeout(), defaults.shutdownTimeout());
     }
 
     /**
@@ -194,6 +210,11 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      */
     public Member exampleMember() {
         return new Member(new MemberId("example"), "", "example", this.weight, this.labels, Member.Status.UP);
+    }
+
+    /** Return the name of the cluster. */
+    public String nameOr(Supplier<String> applicationName) {
+        return (this.name != null && !this.name.isBlank()) ? this.name : applicationName.get();
     }
 
     private static void check(boolean valid, String name, Object value, String expected) {

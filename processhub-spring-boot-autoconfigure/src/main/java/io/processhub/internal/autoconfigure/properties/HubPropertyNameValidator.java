@@ -165,6 +165,9 @@ public final class HubPropertyNameValidator {
             if (raw == ProcessHubProperties.Child.class && element.equals(ARGS)) {
                 return null;
             }
+            if (raw == ProcessHubProperties.class && !this.flat && element.equals("preset")) {
+                return "A preset applies to all hubs of an application. Set processhub.preset instead.";
+            }
             if (raw == ClusterProperties.class && !this.flat && !PER_HUB_CLUSTER_PROPERTIES.contains(element)) {
                 return "All hubs of an application share one Hazelcast member, so this property cannot be set for one hub."
                         + " Set processhub.cluster." + name.getElement(i, Form.ORIGINAL) + " instead.";

@@ -7,6 +7,9 @@ import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.processhub.internal.hazelcast.ListedMembers;
+import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
+
 /** Validates and resolves the member addresses in the configuration. */
 public final class MemberAddress {
 
@@ -64,6 +67,29 @@ public final class MemberAddress {
             }
         }
         return address;
+    }
+
+    /**
+     * Convert an advertised address to an IP address and a port.
+     * @throws IllegalArgumentException if it is malformed or its host is unknown
+     */
+    public static String advertised(String address, int defaultPort) {
+        String problem = "advertised-address: " + address
+                + " (expected: a known host other than the wildcard address, optionally with a port from 1 to 65535)";
+        if (!isRemote(address)) {
+            throw new IllegalArgumentException(problem);
+        }
+        try {
+            HazelcastInternals.HostAndPort parts = HazelcastInternals.parseAddress(address, defaultPort);
+            InetAddress host = InetAddress.getByName(parts.host());
+            if (host.isAnyLocalAddress()) {
+                throw new IllegalArgumentException(problem);
+            }
+            return ListedMembers.format(host.getHostAddress(), parts.port());
+        }
+        catch (UnknownHostException ex) {
+            throw new IllegalArgumentException(problem, ex);
+        }
     }
 
     private static boolean isRange(String address) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.DynamicQuorum;
@@ -99,11 +100,17 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
      * partition continues. Must be at least four times processhub.lease-duration. If the
      * members have removed an unresponsive member and still expect it to return, the
      * limit is temporarily three times processhub.lease-duration instead.
+     * @param loneOutage Maximum time for which the only member keeps running children
+     * while the database is unreachable, and after which a new member replaces it. At
+     * least three times processhub.lease-duration applies. If set, it is also the limit
+     * while a removed member is expected to return. Defaults to the outage, or to 8s with
+     * the database preset.
      */
-    public record DatabaseOptions(@DefaultValue("2m") Duration outage) {
+    public record DatabaseOptions(@DefaultValue("2m") Duration outage, @Nullable Duration loneOutage) {
 
-        private DatabaseArbiter toStrategy() {
-            return new DatabaseArbiter(this.outage);
+        private PartitionToleranceStrategy toStrategy() {
+            DatabaseArbiter arbiter = new DatabaseArbiter(this.outage);
+            return (this.loneOutage != null) ? new LoneVoterArbiter(arbiter.outage(), this.loneOutage) : arbiter;
         }
 
     }

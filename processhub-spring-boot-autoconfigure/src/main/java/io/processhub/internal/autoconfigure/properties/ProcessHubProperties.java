@@ -32,6 +32,9 @@ import org.springframework.util.unit.DataSize;
  * Configuration properties of a hub.
  *
  * @param enabled Whether to run a hub in this application.
+ * @param preset Set of defaults for the other properties. With database, instances that
+ * share a database store their children there, discover each other there, use it as
+ * arbiter, and connect with mutual TLS.
  * @param hubId ID of the hub. Members with the same hub ID share their children.
  * @param distribution Selection of the member that owns a child.
  * @param redundancy Number of replicas of each child.
@@ -65,7 +68,8 @@ import org.springframework.util.unit.DataSize;
  * @param children Children to start with the hub, unless they already exist.
  */
 @ConfigurationProperties("processhub")
-public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @DefaultValue("default") String hubId,
+public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @DefaultValue("none") Preset preset,
+        @DefaultValue("default") String hubId,
         @DefaultValue @NestedConfigurationProperty DistributionProperties distribution,
         @DefaultValue @NestedConfigurationProperty RedundancyProperties redundancy,
         @DefaultValue @NestedConfigurationProperty MigrationProperties migration,
@@ -244,6 +248,17 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
             @DefaultValue List<String> members, @DefaultValue List<String> tags,
             @DefaultValue Map<String, String> metadata, RestartPolicy.@Nullable Mode restart,
             @DefaultValue("5s") Duration shutdown) {
+    }
+
+    /** Sets of defaults. */
+    public enum Preset {
+
+        /** Run on one machine, without a database. */
+        NONE,
+
+        /** Form a cluster with all instances that share the database. */
+        DATABASE
+
     }
 
 }

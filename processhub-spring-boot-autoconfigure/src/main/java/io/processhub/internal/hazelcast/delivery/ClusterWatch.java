@@ -143,7 +143,16 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         }
         Cluster cluster = this.hazelcast.getCluster();
         String self = id(cluster.getLocalMember());
-        List<String> nodes = cluster.getMembers().stream().map(ClusterWatch::id).toList();
+        Set<Member> members = cluster.getMembers();
+        List<String> all = members.stream().map(ClusterWatch::id).toList();
+        if (all.contains(self)) {
+            this.present.accept(all);
+            this.listener.anyNodeChanged(self, all);
+        }
+        List<String> nodes = members.stream()
+            .filter((member) -> member.localMember() || !HazelcastCluster.isCallOnly(member))
+            .map(ClusterWatch::id)
+            .toList();
         boolean changed = !self.equals(this.lastSelf) || !nodes.equals(this.lastNodes);
         if (changed && nodes.contains(self)) {
             if (!this.lastNodes.containsAll(nodes)) {
@@ -151,7 +160,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
             }
             this.lastSelf = self;
             this.lastNodes = nodes;
-            this.present.accept(nodes);
+
             compareVersions(cluster.getMembers());
             unsupportedMembers(cluster).ifPresent((problem) -> log
                 .error("{} Stop them now: they can repeat calls, miss alarms and run paused children.", problem));

@@ -16,11 +16,13 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.processhub.MemberId;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.bridge.Receipts;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,8 @@ public final class HazelcastCluster implements Cluster {
     /** The member attribute that announces a node's protocol version. */
     static final String PROTOCOL = "processhub.protocol";
 
+    private static final String CALL_ONLY = "processhub.call-only";
+
     private static final String PEERS = "processhub.peers";
 
     private static final Logger log = EscapingLogger.of(HazelcastCluster.class);
@@ -47,6 +51,8 @@ public final class HazelcastCluster implements Cluster {
     private final HazelcastInstance hazelcast;
 
     private final String hubId;
+
+    private final boolean callOnly;
 
     private final Map<String, DeliveryQueues> queues = new ConcurrentHashMap<>();
 
@@ -64,6 +70,24 @@ public final class HazelcastCluster implements Cluster {
         }
         this.hazelcast = hazelcast;
         this.hubId = hubId;
+        this.callOnly = isCallOnly(hazelcast.getCluster().getLocalMember());
+    }
+
+    /**
+     * Make a Hazelcast member store no data, and hide it from the coordinators of the
+     * other members.
+     */
+    public static void makeCallOnly(Config config) {
+        config.setLiteMember(true).getMemberAttributeConfig().setAttribute(CALL_ONLY, "true");
+    }
+
+    public static boolean isCallOnly(Member member) {
+        return member.getAttribute(CALL_ONLY) != null;
+    }
+
+    @Override
+    public boolean isCallOnly() {
+        return this.callOnly;
     }
 
     /**
@@ -149,7 +173,7 @@ public final class HazelcastCluster implements Cluster {
     public boolean isRunningOnAnotherNode() {
         List<CompletableFuture<Boolean>> responses = new ArrayList<>();
         for (Member member : this.hazelcast.getCluster().getMembers()) {
-            if (!member.localMember()) {
+            if (!member.localMember() && !isCallOnly(member)) {
                 CompletableFuture<Object> response = new CompletableFuture<>();
                 invoke(member.getUuid().toString(), new Delivery(this.hubId, false, List.of(), 0), response);
                 responses.add(response.orTimeout(1, TimeUnit.SECONDS).handle((runs, _) -> Boolean.TRUE.equals(runs)));
@@ -197,7 +221,12 @@ public final class HazelcastCluster implements Cluster {
     @Override
     public void remove(String node) {
         Member member = member(node);
-        if (member != null) {
+        Member master = this.hazelcast.getCluster().getMembers().iterator().next();
+        if (isCallOnly(master) && !master.localMember()) {
+            // Only Hazelcast's oldest member can remove a node.
+            send(master.getUuid().toString(), new VotingMessage.RemovalRequest(new MemberId(node), node));
+        }
+        else if (member != null) {
             MemberNode.of(this.hazelcast).suspect(member, "too few members can reach it");
         }
     }

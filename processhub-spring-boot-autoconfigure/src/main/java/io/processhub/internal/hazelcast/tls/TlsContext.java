@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -27,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.ssl.SslBundle;
 
-/** The TLS settings from one version of an SSL bundle. Immutable. */
+/**
+ * The TLS settings from one version of an SSL bundle, or for one generated key.
+ * Immutable.
+ */
 public final class TlsContext {
 
     private static final String PROTOCOL = "TLSv1.3";
@@ -69,6 +73,14 @@ public final class TlsContext {
             .orElseThrow(() -> new GeneralSecurityException("it has no X.509 trust manager")), allowedNames);
         this.context = SSLContext.getInstance(PROTOCOL);
         this.context.init(bundle.getManagers().getKeyManagers(), new TrustManager[] { this.trust }, null);
+    }
+
+    TlsContext(KeyManager[] keys, X509Certificate certificate, X509TrustManager peers) throws GeneralSecurityException {
+        this.chain = List.of(certificate);
+        this.ciphers = null;
+        this.trust = new PeerTrustManager(peers, List.of());
+        this.context = SSLContext.getInstance(PROTOCOL);
+        this.context.init(keys, new TrustManager[] { this.trust }, null);
     }
 
     private static List<X509Certificate> ownCertificates(SslBundle bundle) throws GeneralSecurityException {

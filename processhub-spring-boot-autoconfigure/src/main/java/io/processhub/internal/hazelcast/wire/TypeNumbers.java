@@ -21,14 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class TypeNumbers {
 
-    private static final Map<Integer, List<Class<?>>> ROWS = Map.of(1,
-            List.of(Message.Hello.class, Message.Goodbye.class, Message.StartChildren.class,
-                    Message.StartResponse.class, Message.Records.class, Message.Digest.class,
-                    Message.GossipRecords.class, Message.Load.class, Message.PrepareChildren.class,
-                    Message.ChildrenPrepared.class, Message.Arrived.class, Message.MoveChild.class,
-                    Message.Rebalance.class, Message.SyncRequest.class, Message.SyncEnd.class, Message.Operate.class,
-                    Message.Refresh.class, Message.Takeovers.class, Message.PollSource.class,
-                    Message.SourcePolled.class, Message.Watching.class, Message.Stalls.class),
+    private static final Map<Integer, List<Class<?>>> ROWS = Map.of(1, List.of(Message.Hello.class,
+            Message.Goodbye.class, Message.StartChildren.class, Message.StartResponse.class, Message.Records.class,
+            Message.Digest.class, Message.GossipRecords.class, Message.Load.class, Message.PrepareChildren.class,
+            Message.ChildrenPrepared.class, Message.Arrived.class, Message.MoveChild.class, Message.Rebalance.class,
+            Message.SyncRequest.class, Message.SyncEnd.class, Message.Operate.class, Message.Refresh.class,
+            Message.Takeovers.class, Message.PollSource.class, Message.SourcePolled.class, Message.Watching.class,
+            Message.Stalls.class, Message.PollWorker.class, Message.WorkerStatus.class, Message.RegistryBuckets.class),
             50,
             List.of(VotingMessage.LeaseRequest.class, VotingMessage.LeaseResponse.class,
                     VotingMessage.GrantRequest.class, VotingMessage.GrantResponse.class,

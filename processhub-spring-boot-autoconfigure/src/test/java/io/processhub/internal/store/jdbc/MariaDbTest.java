@@ -136,4 +136,14 @@ class MariaDbTest {
 
     }
 
+    @Nested
+    class Discovery extends DiscoveryContract {
+
+        @Override
+        String url() {
+            return server.url();
+        }
+
+    }
+
 }

@@ -145,4 +145,14 @@ class MySqlTest {
 
     }
 
+    @Nested
+    class Discovery extends DiscoveryContract {
+
+        @Override
+        String url() {
+            return server.url();
+        }
+
+    }
+
 }

@@ -292,4 +292,14 @@ class PostgresTest {
         Race.run(member, member, member, member);
     }
 
+    @Nested
+    class Discovery extends DiscoveryContract {
+
+        @Override
+        String url() {
+            return postgres.url();
+        }
+
+    }
+
 }

@@ -1,0 +1,108 @@
+package io.processhub.internal.autoconfigure;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+import io.processhub.internal.hazelcast.DatabaseDirectory;
+import io.processhub.internal.hub.HubLifecycle;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.runtime.StartupWait;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Keeps a member that discovers its peers through the database from being ready while it
+ * is outside their cluster. It delays the rest of the startup, so that runners can use
+ * the hub and a deployment waits for it, and withdraws the readiness of a member that is
+ * cut off later.
+ */
+final class ClusterReadiness implements SmartLifecycle {
+
+    private final @Nullable DatabaseDirectory directory;
+
+    private final ObjectProvider<HubParts> parts;
+
+    private final ConfigurableApplicationContext context;
+
+    private volatile @Nullable ScheduledExecutorService monitor;
+
+    private boolean withdrawn;
+
+    ClusterReadiness(@Nullable DatabaseDirectory directory, ObjectProvider<HubParts> parts,
+            ConfigurableApplicationContext context) {
+        this.directory = directory;
+
+        this.parts = parts;
+        this.context = context;
+    }
+
+    @Override
+    public void start() {
+        DatabaseDirectory members = this.directory;
+        if (members == null) {
+            return;
+        }
+        List<LocalHub> hubs = this.parts.stream().map(HubParts::hub).toList();
+        AvailabilityChangeEvent.publish(this.context, LivenessState.CORRECT);
+        try (StartupWait _ = StartupWait.begin("until this member has joined the running members or replaced them")) {
+            // An arbiter lets one of two isolated members proceed.
+            while (hubs.stream()
+                .filter(LocalHub::isAlive)
+                .anyMatch((hub) -> (hub.vitals().arbitrated() && !hub.isCallOnly()) ? !hub.quorum().held()
+                        : members.isIsolated())) {
+                Thread.sleep(50);
+            }
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while waiting to join the cluster", ex);
+        }
+        ScheduledExecutorService executor = Executors
+            .newSingleThreadScheduledExecutor(Threads.platform("processhub-readiness"));
+        this.monitor = executor;
+        this.context.getBeanProvider(ApplicationAvailability.class)
+            .ifUnique((availability) -> executor.scheduleWithFixedDelay(() -> {
+                boolean lacksQuorum = hubs.stream().anyMatch((hub) -> hub.isAlive() && !hub.quorum().held());
+                update(lacksQuorum && members.problem() != null, availability);
+            }, 1, 1, TimeUnit.SECONDS));
+    }
+
+    private void update(boolean cutOff, ApplicationAvailability availability) {
+        boolean changes = cutOff ? availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC
+                : this.withdrawn;
+        if (changes && !this.context.isClosed()) {
+            this.withdrawn = cutOff;
+            AvailabilityChangeEvent.publish(this.context,
+                    cutOff ? ReadinessState.REFUSING_TRAFFIC : ReadinessState.ACCEPTING_TRAFFIC);
+        }
+    }
+
+    @Override
+    public void stop() {
+        Optional.ofNullable(this.monitor).ifPresent(ScheduledExecutorService::shutdown);
+        this.monitor = null;
+    }
+
+    @Override
+    public boolean isRunning() {
+        return this.monitor != null;
+    }
+
+    @Override
+    public int getPhase() {
+        return HubLifecycle.PHASE + 1;
+    }
+
+}

@@ -1,0 +1,221 @@
+package io.processhub.internal.hazelcast;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.processhub.internal.hazelcast.TableHeartbeat.Peer;
+import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
+import io.processhub.internal.hazelcast.tls.GeneratedKeys;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.runtime.MemberDirectory;
+import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.runtime.Polling;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Publishes this member's address and certificates in the database, and reads those of
+ * the other members. Thread-safe.
+ */
+public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
+
+    private static final Logger log = EscapingLogger.of(DatabaseDirectory.class);
+
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /**
+     * How long a row may stay unchanged before a starting member stops waiting for it.
+     */
+    private static final Duration PROOF_OF_LIFE = Duration.ofMillis(2500);
+
+    /**
+     * How long a member may run outside this cluster before it is reported. Clusters try
+     * to merge every 5 s.
+     */
+    private static final Duration GRACE = Duration.ofSeconds(6);
+
+    /** Limits the queries that unknown certificates can cause. */
+    private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(100);
+
+    private final TableHeartbeat heartbeat;
+
+    private final boolean callOnly;
+
+    private final @Nullable GeneratedKeys keys;
+
+    private volatile String address = "";
+
+    private volatile @Nullable HazelcastInstance hazelcast;
+
+    private volatile @Nullable String problem;
+
+    private volatile boolean failing;
+
+    private volatile long nextLookup = System.nanoTime();
+
+    /**
+     * Write this member's row, and keep updating it.
+     * @param keyRotation the lifetime of this member's keys, or {@code null} if it
+     * generates none
+     */
+    public DatabaseDirectory(MemberTable table, boolean callOnly, @Nullable Duration keyRotation) {
+        this.heartbeat = new TableHeartbeat(table, INTERVAL);
+        this.callOnly = callOnly;
+        this.keys = (keyRotation != null) ? new GeneratedKeys(keyRotation, this::isTrusted) : null;
+        beat();
+        this.heartbeat.repeat(this::tryBeat);
+    }
+
+    public @Nullable GeneratedKeys keys() {
+        return this.keys;
+    }
+
+    private synchronized void beat() {
+        HazelcastInstance member = this.hazelcast;
+        boolean joined = member != null && member.getLifecycleService().isRunning();
+        String node = (member != null && joined) ? member.getCluster().getLocalMember().getUuid().toString() : "";
+        Consumer<String> write = (certificates) -> this.heartbeat.beat((member == null || joined) ? this.address : "",
+                node, this.callOnly, certificates);
+        if (this.keys != null) {
+            this.keys.publish(write);
+        }
+        else {
+            write.accept("");
+        }
+        if (member != null && joined) {
+            report(this.heartbeat.outsiders(member, GRACE));
+        }
+    }
+
+    private void tryBeat() {
+        try {
+            beat();
+            this.failing = false;
+        }
+        catch (HazelcastInstanceNotActiveException ex) {
+            log.debug("The member has shut down.", ex);
+        }
+        catch (RuntimeException ex) {
+            if (!this.failing) {
+                log.warn(
+                        "Failed to update the member table; will retry. New members cannot join this one until then: {}",
+                        FailureText.withRoot(ex));
+            }
+            this.failing = true;
+        }
+    }
+
+    private void report(List<String> unreached) {
+        String found = unreached.isEmpty() ? null : "This member (" + this.address
+                + ") cannot connect to the running members at " + unreached + ". Open TCP port "
+                + HazelcastInternals.parseAddress(unreached.getFirst(), 0).port()
+                + " (processhub.cluster.port) between all instances, in both directions."
+                + " If an address is wrong, set processhub.cluster.bind-address or processhub.cluster.advertised-address on that member.";
+        if (found != null && !found.equals(this.problem)) {
+            log.warn("{}", found);
+        }
+        this.problem = found;
+    }
+
+    /**
+     * Describe the running workers that this member cannot reach, or return {@code null}
+     * if there are none.
+     */
+    public @Nullable String problem() {
+        return this.problem;
+    }
+
+    /**
+     * Return whether other workers are running, and this member is connected to none of
+     * them.
+     */
+    public boolean isIsolated() {
+        HazelcastInstance member = this.hazelcast;
+        return member != null
+                && member.getCluster()
+                    .getMembers()
+                    .stream()
+                    .allMatch((other) -> other.localMember() || other.isLiteMember())
+                && !this.heartbeat.outsiders(member, Duration.ZERO).isEmpty();
+    }
+
+    /**
+     * Of two members that start together, at least one finds the other, because each
+     * writes before it reads.
+     */
+    @Override
+    public void register(InetSocketAddress self) {
+        this.address = ListedMembers.format(self.getHostString().replaceFirst("%.*", ""), self.getPort());
+        tryBeat();
+        try {
+            Polling.await(() -> listening().anyMatch((peer) -> peer.alive() && !peer.row().entry().node().isEmpty())
+                    || listening().noneMatch(DatabaseDirectory::isUndecided), PROOF_OF_LIFE);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static boolean isUndecided(Peer peer) {
+        return !peer.alive() && peer.row().age().compareTo(PROOF_OF_LIFE) < 0
+                && System.nanoTime() - peer.since() < PROOF_OF_LIFE.toNanos();
+    }
+
+    /** Record that this member has joined or formed a cluster. */
+    public void joined(HazelcastInstance member) {
+        this.hazelcast = member;
+    }
+
+    private Stream<Peer> listening() {
+        return this.heartbeat.peers().stream().filter((peer) -> !peer.row().entry().address().isEmpty());
+    }
+
+    @Override
+    public List<InetSocketAddress> members() {
+        return listening().filter(Peer::alive)
+            .map((peer) -> HazelcastInternals.parseAddress(peer.row().entry().address(), 0))
+            .map((found) -> InetSocketAddress.createUnresolved(found.host(), found.port()))
+            .toList();
+    }
+
+    @Override
+    public boolean listsThisApplication() {
+        return true;
+    }
+
+    private boolean isTrusted(String certificate) {
+        if (!isListed(certificate) && !this.failing && System.nanoTime() - this.nextLookup > 0) {
+            try {
+                this.heartbeat.read();
+            }
+            catch (RuntimeException ex) {
+                log.debug("Failed to look up a certificate.", ex);
+            }
+            this.nextLookup = System.nanoTime() + LOOKUP_INTERVAL.toNanos();
+        }
+        return isListed(certificate);
+    }
+
+    private boolean isListed(String certificate) {
+        return this.heartbeat.peers()
+            .stream()
+            .anyMatch((peer) -> List.of(peer.row().entry().certificates().split(" ")).contains(certificate));
+    }
+
+    @Override
+    public void close() {
+        this.heartbeat.close();
+    }
+
+    @Override
+    public String toString() {
+        return "the database";
+    }
+
+}

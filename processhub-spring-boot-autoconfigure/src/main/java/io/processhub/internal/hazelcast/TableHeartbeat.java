@@ -1,0 +1,171 @@
+package io.processhub.internal.hazelcast;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.runtime.MemberTable.Entry;
+import io.processhub.internal.runtime.MemberTable.Row;
+import io.processhub.internal.runtime.Threads;
+import org.slf4j.Logger;
+
+/**
+ * Keeps this member's row in a {@link MemberTable}, and finds out which other members are
+ * alive. A member counts as alive only after its row was seen to <em>change</em>. The
+ * rows of dead members, and those in a copy of the database, never do, however recent
+ * they look. Each beat writes the whole row, which repairs a table that was restored from
+ * a backup. Thread-safe.
+ */
+final class TableHeartbeat implements AutoCloseable {
+
+    private static final Logger log = EscapingLogger.of(TableHeartbeat.class);
+
+    /**
+     * The number of intervals without a change after which a member no longer counts as
+     * alive.
+     */
+    private static final int MISSED_BEATS = 3;
+
+    private static final Duration STALE = Duration.ofMinutes(1);
+
+    private static final int MAX_DELETIONS = 500;
+
+    private final String id = UUID.randomUUID().toString();
+
+    private final MemberTable table;
+
+    private final Duration interval;
+
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** When each live member was first seen outside this member's cluster. */
+    private final Map<String, Long> outsideSince = new HashMap<>();
+
+    private volatile Map<String, Peer> peers = Map.of();
+
+    private boolean written;
+
+    /**
+     * Another member's row, and the {@link System#nanoTime()} at which this member first
+     * read that version of it.
+     */
+    record Peer(Row row, long since, boolean alive) {
+    }
+
+    TableHeartbeat(MemberTable table, Duration interval) {
+        this.table = table;
+        this.interval = interval;
+    }
+
+    /**
+     * Run a task, which should call {@link #beat}, at each interval until this object is
+     * closed.
+     */
+    void repeat(Runnable task) {
+        Threads.platform("processhub-heartbeat").start(() -> {
+            try {
+                while (!this.closed.await(this.interval.toMillis(), TimeUnit.MILLISECONDS)) {
+                    try {
+                        task.run();
+                    }
+                    catch (RuntimeException ex) {
+                        log.debug("Failed to update this member's row; will retry.", ex);
+                    }
+                }
+            }
+            catch (InterruptedException ex) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    /** Write this member's row, read the others, and delete the stale ones. */
+    synchronized void beat(String address, String node, boolean callOnly, String certificates) {
+        if (this.closed.getCount() == 0) {
+            return;
+        }
+        this.written = true;
+        this.table.write(new Entry(this.id, address, node, callOnly, certificates));
+        read();
+        List<String> stale = peers().stream()
+            .filter((peer) -> peer.row().age().abs().compareTo(STALE) > 0)
+            .map((peer) -> peer.row().entry().id())
+            .limit(MAX_DELETIONS)
+            .toList();
+        if (!stale.isEmpty()) {
+            this.table.delete(stale);
+        }
+    }
+
+    synchronized void read() {
+        Map<String, Peer> found = new HashMap<>();
+        for (Row row : this.table.read()) {
+            Peer before = this.peers.get(row.entry().id());
+            found.put(row.entry().id(),
+                    (before == null || before.row().seenAt() != row.seenAt())
+                            ? new Peer(row, System.nanoTime(), before != null)
+                            : new Peer(row, before.since(), before.alive() && !isOverdue(before.since())));
+        }
+        found.remove(this.id);
+        this.peers = found;
+    }
+
+    private boolean isOverdue(long since) {
+        return System.nanoTime() - since > MISSED_BEATS * this.interval.toNanos();
+    }
+
+    /** Return the other rows of the last successful read. */
+    Collection<Peer> peers() {
+        return this.peers.values();
+    }
+
+    /**
+     * Return the addresses of the workers that have kept running outside a cluster for
+     * the given time.
+     */
+    synchronized List<String> outsiders(HazelcastInstance hazelcast, Duration grace) {
+        Set<String> nodes = hazelcast.getCluster()
+            .getMembers()
+            .stream()
+            .map((member) -> member.getUuid().toString())
+            .collect(Collectors.toSet());
+        Map<String, Peer> outside = new HashMap<>(this.peers);
+        outside.values().removeIf((peer) -> {
+            Entry entry = peer.row().entry();
+            return !peer.alive() || entry.callOnly() || entry.node().isEmpty() || nodes.contains(entry.node());
+        });
+        this.outsideSince.keySet().retainAll(outside.keySet());
+        outside.forEach((member, peer) -> this.outsideSince.putIfAbsent(member, peer.since()));
+        return outside.values()
+            .stream()
+            .filter((peer) -> peer.since()
+                    - this.outsideSince.getOrDefault(peer.row().entry().id(), peer.since()) >= grace.toNanos())
+            .map((peer) -> peer.row().entry().address())
+            .sorted()
+            .toList();
+    }
+
+    @Override
+    public synchronized void close() {
+        this.closed.countDown();
+        try {
+            if (this.written) {
+                this.table.delete(List.of(this.id));
+            }
+        }
+        catch (RuntimeException ex) {
+            log.debug("Failed to delete this member's row; another member will.", ex);
+        }
+    }
+
+}

@@ -1,0 +1,147 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.processhub.ChildRecord;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.type.ChildTypes;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.core.ResolvableType;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Keeps the members that only call informed about this worker and the registry (see
+ * {@link WorkerView}). They bypass the coordinator, which never learns of them.
+ * Thread-safe.
+ */
+final class CallerUpdates implements Runnable {
+
+    /** How long one snapshot of the registry serves all callers. */
+    private static final long SNAPSHOT_LIFETIME = Duration.ofMillis(400).toNanos();
+
+    private final HubRun run;
+
+    private final RegistryView view;
+
+    private final Cluster cluster;
+
+    private final Supplier<Map<String, List<String>>> entityTypes;
+
+    private final Supplier<Map<String, List<String>>> childTypes;
+
+    private final Set<String> callers = ConcurrentHashMap.newKeySet();
+
+    private Message.@Nullable WorkerStatus announced;
+
+    private List<Bucket> snapshot = List.of();
+
+    private long snapshotExpiry = System.nanoTime();
+
+    private record Bucket(List<ChildRecord> records, long digest) {
+    }
+
+    CallerUpdates(HubRun run, RegistryView view, Cluster cluster, ChildTypes types) {
+        this.run = run;
+        this.view = view;
+        this.cluster = cluster;
+        this.entityTypes = SingletonSupplier.of(() -> interfaces(types, true))::obtain;
+        this.childTypes = SingletonSupplier.of(() -> interfaces(types, false))::obtain;
+    }
+
+    private static Map<String, List<String>> interfaces(ChildTypes types, boolean entities) {
+        Map<String, List<String>> found = new TreeMap<>();
+        for (String type : types.names()) {
+            ResolvableType bean = types.beanType(type);
+            if (bean != null && (types.idleTimeout(type) != null) == entities) {
+                found.put(type,
+                        supertypes(bean.toClass()).filter(Class::isInterface).map(Class::getName).distinct().toList());
+            }
+        }
+        return found;
+    }
+
+    private static Stream<Class<?>> supertypes(Class<?> type) {
+        return Stream.concat(Stream.of(type),
+                Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+                    .flatMap(CallerUpdates::supertypes));
+    }
+
+    void nodesChanged(List<String> nodes) {
+        this.callers.retainAll(nodes);
+    }
+
+    void receive(Message.PollWorker poll) {
+        this.callers.add(poll.replyTo());
+        Message.WorkerStatus status = status();
+        this.cluster.send(poll.replyTo(), status);
+        if (status.serving() && poll.digest().size() == RegistryView.BUCKETS) {
+            Threads.virtual("processhub-callers").start(() -> sendDifferences(poll));
+        }
+    }
+
+    private Message.WorkerStatus status() {
+        return new Message.WorkerStatus(this.run.localMember(), this.run.isReady() && this.run.hasRegistry(),
+                this.entityTypes.get(), this.childTypes.get());
+    }
+
+    /**
+     * Announce a change without waiting for the next poll, so that callers avoid a member
+     * that is leaving.
+     */
+    @Override
+    public void run() {
+        Message.WorkerStatus status = this.callers.isEmpty() ? null : status();
+        if (status != null && !status.equals(this.announced)) {
+            this.announced = status;
+            this.callers.forEach((caller) -> this.cluster.send(caller, status));
+        }
+    }
+
+    private synchronized void sendDifferences(Message.PollWorker poll) {
+        if (System.nanoTime() - this.snapshotExpiry >= 0) {
+            takeSnapshot();
+        }
+        List<Long> buckets = new ArrayList<>();
+        List<ChildRecord> records = new ArrayList<>();
+        for (int i = 0; i < RegistryView.BUCKETS && records.size() < Outbox.BATCH; i++) {
+            if (this.snapshot.get(i).digest() != poll.digest().get(i)) {
+                buckets.add((long) i);
+                records.addAll(this.snapshot.get(i).records());
+            }
+        }
+        this.cluster.send(poll.replyTo(),
+                new Message.RegistryBuckets(buckets, records, records.size() >= Outbox.BATCH));
+    }
+
+    /**
+     * Entities are left out, because their records change all the time and workers
+     * redirect their calls.
+     */
+    private void takeSnapshot() {
+        List<List<ChildRecord>> buckets = Stream.<List<ChildRecord>>generate(ArrayList::new)
+            .limit(RegistryView.BUCKETS)
+            .toList();
+        this.view.forEach((row) -> {
+            if (!row.isRemoved() && !EntityKeys.isEntity(row.key())) {
+                buckets.get(RegistryView.bucket(row.key())).add(row);
+            }
+        });
+        this.snapshot = buckets.stream().map((rows) -> new Bucket(rows, RegistryView.digest(rows))).toList();
+        this.snapshotExpiry = System.nanoTime() + SNAPSHOT_LIFETIME;
+    }
+
+}

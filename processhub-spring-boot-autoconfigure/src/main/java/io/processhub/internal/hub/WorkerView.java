@@ -1,0 +1,216 @@
+package io.processhub.internal.hub;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.Ownership;
+import io.processhub.ProcessHubException;
+import io.processhub.Quorum;
+import io.processhub.Role;
+import io.processhub.internal.call.CallRoutes;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member that only calls knows about the workers. Such a member runs no
+ * coordinator. It polls the workers for their status, and one of them for the records of
+ * the ordinary children. An outdated view only causes a redirect. Thread-safe.
+ */
+final class WorkerView implements Runnable {
+
+    static final String NO_WORKER = "no worker is available, and this member only calls (processhub.cluster.call-only)";
+
+    private static final int RUNS_PER_POLL = 5;
+
+    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS,
+            Threads.virtual("processhub-retry")::start);
+
+    private final Cluster cluster;
+
+    private final RegistryView view;
+
+    private final Ownership ownership;
+
+    private final Consumer<ChildKey> changed;
+
+    private final Map<String, Message.WorkerStatus> byNode = new HashMap<>();
+
+    private volatile List<String> nodes = List.of();
+
+    private volatile Member self;
+
+    private volatile List<Member> workers = List.of();
+
+    private volatile List<Member> serving = List.of();
+
+    /**
+     * The workers that were known last. It outlasts them, so that messages can be stored
+     * while none is running.
+     */
+    private volatile List<Message.WorkerStatus> catalog = List.of();
+
+    private volatile boolean hasRegistry;
+
+    private int runs;
+
+    WorkerView(Member self, Cluster cluster, RegistryView view, Ownership ownership, Consumer<ChildKey> changed) {
+        this.self = self;
+        this.cluster = cluster;
+        this.view = view;
+        this.ownership = ownership;
+        this.changed = changed;
+    }
+
+    synchronized void nodesChanged(String local, List<String> all) {
+        this.self = this.self.withNode(local);
+        this.nodes = all.stream().filter((node) -> !node.equals(local)).toList();
+        refresh();
+        poll();
+    }
+
+    synchronized void absent(String node) {
+        this.byNode.remove(node);
+        refresh();
+    }
+
+    synchronized void receive(Message.WorkerStatus status) {
+        if (!status.equals(this.byNode.put(status.member().node(), status))) {
+            refresh();
+            this.runs = 0;
+        }
+    }
+
+    private void refresh() {
+        this.byNode.keySet().retainAll(this.nodes);
+        List<Message.WorkerStatus> known = this.nodes.stream()
+            .flatMap((node) -> Stream.ofNullable(this.byNode.get(node)))
+            .toList();
+        if (!known.isEmpty()) {
+            this.catalog = known;
+        }
+        this.workers = known.stream().map(Message.WorkerStatus::member).toList();
+        this.serving = known.stream().filter(Message.WorkerStatus::serving).map(Message.WorkerStatus::member).toList();
+    }
+
+    synchronized void receive(Message.RegistryBuckets update) {
+        Set<Long> buckets = Set.copyOf(update.buckets());
+        Map<ChildKey, @Nullable ChildRecord> records = new HashMap<>();
+        if (!buckets.isEmpty()) {
+            this.view.forEach((row) -> {
+                if (buckets.contains((long) RegistryView.bucket(row.key()))) {
+                    records.put(row.key(), null);
+                }
+            });
+        }
+        update.records().forEach((row) -> records.put(row.key(), row));
+        records.forEach(this.view::mirror);
+        if (update.more()) {
+            this.runs = 0;
+        }
+        else {
+            this.hasRegistry = true;
+        }
+        records.keySet().forEach(this.changed);
+    }
+
+    @Override
+    public synchronized void run() {
+        if (this.runs++ % RUNS_PER_POLL == 0) {
+            poll();
+        }
+    }
+
+    private void poll() {
+        String source = this.serving.isEmpty() ? "" : this.serving.getFirst().node();
+        this.nodes.forEach((node) -> this.cluster.send(node,
+                new Message.PollWorker(this.self.node(), node.equals(source) ? this.view.digest() : List.of())));
+    }
+
+    /**
+     * Return routes that send the first call for an entity to a worker, which activates
+     * the entity or names its holder.
+     */
+    CallRoutes routes(ChildLocator locator) {
+        return new CallRoutes(this.self.id(), this.view,
+                () -> Stream.concat(Stream.of(this.self), this.workers.stream()).toList(), () -> quorum().held(),
+                (key) -> quorum().held() ? CompletableFuture.completedFuture(key).thenCompose(locator::read)
+                        : CompletableFuture.failedFuture(new ProcessHubException(NO_WORKER)),
+                (key) -> CompletableFuture.<@Nullable Claim>supplyAsync(() -> nextAttempt(key), AFTER_PAUSE),
+                (key) -> EntityKeys.isEntity(key) ? probableOwner(key) : null, (_) -> false);
+    }
+
+    private Claim nextAttempt(ChildKey entity) {
+        MemberId worker = probableOwner(entity);
+        if (worker == null) {
+            throw new ProcessHubException(NO_WORKER);
+        }
+        // This is only a routing hint. The worker knows the real claim.
+        return new Claim(worker, 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+    }
+
+    private @Nullable MemberId probableOwner(ChildKey entity) {
+        List<Member> candidates = this.serving;
+        List<Member> up = candidates.stream().filter(Member::isUp).toList();
+        List<Member> owners = up.isEmpty() ? up
+                : this.ownership.distribution()
+                    .owners(List.of(EntityKeys.spec(entity)), up, 1)
+                    .getOrDefault(entity, List.of());
+        return Stream.concat(owners.stream(), candidates.stream()).map(Member::id).findFirst().orElse(null);
+    }
+
+    /**
+     * Return the workers' entity types, or their other types, that implement an
+     * interface.
+     */
+    List<String> typesOf(Class<?> api, boolean entities) {
+        return this.catalog.stream()
+            .flatMap((worker) -> (entities ? worker.entityTypes() : worker.childTypes()).entrySet().stream())
+            .filter((type) -> api == Object.class || type.getValue().contains(api.getName()))
+            .map(Map.Entry::getKey)
+            .distinct()
+            .toList();
+    }
+
+    boolean hasMetWorker() {
+        return !this.catalog.isEmpty();
+    }
+
+    boolean hasRegistry() {
+        return this.hasRegistry;
+    }
+
+    /** Return whether startup need not wait any longer for the workers. */
+    boolean isSettled() {
+        return this.hasRegistry || this.nodes.isEmpty();
+    }
+
+    List<Member> members() {
+        return this.workers;
+    }
+
+    Quorum quorum() {
+        int count = this.serving.size();
+        return new Quorum(count > 0, count, 1);
+    }
+
+    void refreshSources() {
+        this.nodes.forEach((node) -> this.cluster.send(node, new Message.Refresh()));
+    }
+
+}

@@ -1,0 +1,44 @@
+package io.processhub.internal.store.jdbc;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.internal.runtime.MemberTable;
+
+/** The rows of one cluster in {@code PROCESSHUB_MEMBER}. */
+public record JdbcMemberTable(SqlExecutor executor, String table, String cluster) implements MemberTable {
+
+    @Override
+    public void write(Entry entry) {
+        Object[] values = { entry.address(), entry.node(), entry.callOnly(), entry.certificates(), this.cluster,
+                entry.id() };
+        this.executor.execute((session) -> {
+            String now = session.dialect().millis();
+            return session.update(new Sql("update " + this.table + " set seen_at = " + now
+                    + ", address = ?, node_id = ?, call_only = ?, certificates = ? where cluster_name = ? and member_id = ?",
+                    values)) > 0
+                    || session.update(new Sql("insert into " + this.table
+                            + " (seen_at, address, node_id, call_only, certificates, cluster_name, member_id) values ("
+                            + now + ", ?, ?, ?, ?, ?, ?)", values)) > 0;
+        });
+    }
+
+    @Override
+    public List<Row> read() {
+        return this.executor.execute((session) -> session.query(
+                new Sql("select member_id, address, node_id, call_only, certificates, seen_at, "
+                        + session.dialect().millis() + " from " + this.table + " where cluster_name = ?", this.cluster),
+                (row) -> new Row(
+                        new Entry(row.getString(1), row.getString(2), row.getString(3), row.getBoolean(4),
+                                row.getString(5)),
+                        row.getLong(6), Duration.ofMillis(row.getLong(7) - row.getLong(6)))));
+    }
+
+    @Override
+    public void delete(List<String> ids) {
+        this.executor.execute((session) -> session
+            .update(new Sql("delete from " + this.table + " where cluster_name = ? and ", this.cluster).in("member_id",
+                    ids)));
+    }
+
+}

@@ -1,0 +1,52 @@
+package io.processhub.internal.store.jdbc;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.internal.runtime.MemberTable;
+
+/**
+ * Lists the members that use a hub's tables, whatever their cluster. The rows are in
+ * {@code PROCESSHUB_STATE}, because applications that do not discover members through the
+ * database have no member table. No hub can have their {@code hub_id}.
+ */
+public record JdbcPresenceTable(SqlExecutor executor, String table, String hubId) implements MemberTable {
+
+    private String scope() {
+        return "@cluster/" + this.hubId;
+    }
+
+    @Override
+    public void write(Entry entry) {
+        Object[] values = { (entry.address() + " " + entry.node()).getBytes(StandardCharsets.UTF_8), scope(),
+                entry.id() };
+        this.executor.execute((session) -> {
+            String now = session.dialect().millis();
+            // No other process can use an in-memory database.
+            return session.location().startsWith("jdbc:h2:mem:")
+                    || session.update(new Sql("update " + this.table + " set version = " + now
+                            + ", content = ? where hub_id = ? and child_key = ?", values)) > 0
+                    || session.update(new Sql("insert into " + this.table
+                            + " (start_id, epoch, version, content, hub_id, child_key) values (0, 0, " + now
+                            + ", ?, ?, ?)", values)) > 0;
+        });
+    }
+
+    @Override
+    public List<Row> read() {
+        return this.executor.execute((session) -> session.query(new Sql("select child_key, content, version, "
+                + session.dialect().millis() + " from " + this.table + " where hub_id = ?", scope()), (row) -> {
+                    List<String> parts = List.of(new String(row.getBytes(2), StandardCharsets.UTF_8).split(" ", 2));
+                    return new Row(new Entry(row.getString(1), parts.getFirst(), parts.getLast(), false, ""),
+                            row.getLong(3), Duration.ofMillis(row.getLong(4) - row.getLong(3)));
+                }));
+    }
+
+    @Override
+    public void delete(List<String> ids) {
+        this.executor.execute((session) -> session
+            .update(new Sql("delete from " + this.table + " where hub_id = ? and ", scope()).in("child_key", ids)));
+    }
+
+}

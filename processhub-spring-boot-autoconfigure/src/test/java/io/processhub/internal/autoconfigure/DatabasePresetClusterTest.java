@@ -1,0 +1,114 @@
+package io.processhub.internal.autoconfigure;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.runtime.RegistryStore;
+import io.processhub.support.PresetCluster;
+import io.processhub.support.PresetCluster.CounterApi;
+import io.processhub.support.PresetCluster.Web;
+import io.processhub.support.PresetCluster.Worker;
+import io.processhub.support.TestCa;
+import io.processhub.test.ClusterTestKit;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.BadSqlGrammarException;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+@ExtendWith(OutputCaptureExtension.class)
+class DatabasePresetClusterTest {
+
+    @AutoClose
+    private final PresetCluster cluster = new PresetCluster(PresetCluster.inMemory());
+
+    @Test
+    void missingTablesFailTheStartAndNameTheScript() {
+        assertThatThrownBy(() -> this.cluster.start(Worker.class, "processhub.durability.initialize-schema=never"))
+            .rootCause()
+            .hasMessageContainingAll("PROCESSHUB_MEMBER", "PROCESSHUB_MESSAGE")
+            .isInstanceOfSatisfying(HubStartException.class,
+                    (ex) -> assertThat(ex.action()).contains("io/processhub/schema/h2/R__processhub.sql"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "cluster.advertised-address=127.0.0.1:0", "cluster.advertised-address=0.0.0.0",
+            "cluster.ssl.key-rotation=0s", "partition-tolerance.database.lone-outage=1h", "hubs.one.preset=database" })
+    void invalidValuesAreNamed(String property) {
+        assertThatThrownBy(() -> this.cluster.start(Web.class, "processhub." + property))
+            .hasStackTraceContaining("processhub." + property.substring(0, property.indexOf('=')));
+    }
+
+    @Tag("extended")
+    @Test
+    void eachPropertyOverridesThePreset(@TempDir Path directory) throws IOException {
+        ProcessHubTemplate hub = this.cluster.start(Worker.class,
+                new TestCa(directory, "ca").issue("member")
+                    .writeTo(directory, "processhub.partition-tolerance.strategy=divergence",
+                            "processhub.durability.store=none"));
+        assertThat(hub.quorum().required()).isZero();
+        assertThat(this.cluster.context(hub).getBeansOfType(RegistryStore.class)).isEmpty();
+        assertThat(this.cluster.context(hub).getBean(TlsStatus.class).certificateExpiry()).isInTheFuture();
+        assertThat(this.cluster.jdbc().queryForList("select certificates from PROCESSHUB_MEMBER", String.class))
+            .containsExactly("");
+    }
+
+    /** Without generated keys, only discovery keeps the two apart. */
+    @Tag("extended")
+    @Test
+    void theRowsInACopyOfTheDatabaseAreNeverDialed() {
+        String plain = "processhub.cluster.ssl.generate-keys=false";
+        ProcessHubTemplate production = this.cluster.start(Worker.class, plain);
+        try (PresetCluster copy = new PresetCluster(PresetCluster.inMemory())) {
+            this.cluster.jdbc().queryForList("script", String.class).forEach(copy.jdbc()::execute);
+            assertThat(copy.jdbc().queryForList("select 1 from PROCESSHUB_MEMBER")).hasSize(1);
+            assertThat(copy.start(Worker.class, plain).members()).hasSize(1);
+            assertThat(production.members()).hasSize(1);
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void theTestKitRunsAnApplicationWithThePreset() {
+        try (ClusterTestKit kit = ClusterTestKit.of(Worker.class)
+            .properties("processhub.preset=database", "spring.main.web-application-type=none",
+                    "test.database=" + PresetCluster.inMemory(), "processhub.children[0].id=m",
+                    "processhub.children[0].type=meter")
+            .start(2)) {
+            kit.kill(kit.awaitRunning("m"));
+            assertThat(kit.awaitRunning("m").hub().client(CounterApi.class, "m").add(1)).isOne();
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void twoClustersWithoutThePresetReportEachOther(@TempDir Path directory, CapturedOutput output) {
+        try (PresetCluster old = new PresetCluster("jdbc:h2:file:" + directory.resolve("shared"),
+                "processhub.preset=none", "processhub.cluster.join.mode=single", "processhub.durability.store=jdbc",
+                "processhub.durability.initialize-schema=always")) {
+            HubParts first = old.context(old.start(Worker.class)).getBean(HubParts.class);
+            ProcessHubTemplate second = old.start(Worker.class);
+            await().until(() -> first.clusterProblems().get().containsKey("otherCluster"));
+            assertThat(output).contains("Another cluster uses the tables", "processhub.preset=database");
+            assertThatThrownBy(() -> old.jdbc().execute("select 1 from PROCESSHUB_MEMBER"))
+                .isInstanceOf(BadSqlGrammarException.class);
+            old.context(second).close();
+            await().until(() -> first.clusterProblems().get().isEmpty());
+        }
+    }
+
+}
