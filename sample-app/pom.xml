@@ -53,23 +53,17 @@
     </dependency>
     <!-- For the database of the monitors and incidents. -->
     <dependency>
-      <groupId>org.springframework</groupId>
-      <artifactId>spring-jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
-
-    <!-- The fault suite may use PostgreSQL. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <scope>test</scope>
+      <scope>runtime</scope>
     </dependency>
 
     <!-- For testing the metrics that the Grafana dashboard in docs uses. -->
@@ -193,6 +187,7 @@
                   <excludes>
                     <exclude>**/FaultSuiteIT.java</exclude>
                     <exclude>**/IncidentIT.java</exclude>
+                    <exclude>**/DeploymentIT.java</exclude>
                   </excludes>
                 </configuration>
               </execution>
@@ -206,6 +201,7 @@
                   <includes combine.self="override">
                     <include>**/FaultSuiteIT.java</include>
                     <include>**/IncidentIT.java</include>
+                    <include>**/DeploymentIT.java</include>
                   </includes>
                 </configuration>
               </execution>

@@ -25,7 +25,7 @@ sample:
 # The main ProcessHub settings. Except for durability, labels, migration and restart, these are the defaults, listed for illustration.
 processhub:
   hub-id: uptime-monitor
-  durability:                       # LocalDatabase adds "store: jdbc" if all members are on this machine
+  durability:                       # the Database class adds "preset: database" if spring.datasource.url is set
     initialize-schema: always
   distribution:
     strategy: consistent-hashing    # assigns each monitor to a member; a join moves as few as possible
@@ -41,8 +41,6 @@ processhub:
     strategy: pubsub                # every change is sent to all members immediately
     pubsub:
       sync-interval: 15s            # how often members compare their views of the registry
-  partition-tolerance:
-    strategy: divergence            # every side of a network partition continues; with majority-quorum, only the majority
   lease-duration: 1s                # with a quorum strategy: how long a member may run children without renewing its lease
   restart:
     mode: permanent                 # a monitor that fails is restarted ...
@@ -57,12 +55,13 @@ processhub:
     port: 5701                      # uses the first free port from this one upward
     heartbeat-interval: 1s
     heartbeat-timeout: 5s           # a member that is silent for this long is considered down
-    join:
-      mode: auto                    # finds members on this machine; for other machines, use tcp or the discovery profile
     labels:
       http: http://${server.address}:${server.port}   # the address that /cluster shows
 
 management:
+  health:
+    db:
+      enabled: false                # monitors keep running while the database is down
   endpoints:
     web:
       exposure:

@@ -8,7 +8,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Map;
 import java.util.UUID;
 
 import org.h2.jdbcx.JdbcDataSource;
@@ -17,9 +16,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /**
@@ -49,20 +45,6 @@ final class LocalDatabase extends AbstractDataSource implements AutoCloseable {
         this.directory = Files.createDirectories(directory).toAbsolutePath();
         this.lockFile = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE);
-    }
-
-    /**
-     * Make this database the default store, unless members may be on other machines or
-     * have another database.
-     */
-    static void useByDefault(ConfigurableApplicationContext context) {
-        ConfigurableEnvironment environment = context.getEnvironment();
-        if (!environment.containsProperty("sample.database")
-                && "auto".equals(environment.getProperty("processhub.cluster.join.mode"))
-                && "127.0.0.1".equals(environment.getProperty("server.address"))) {
-            environment.getPropertySources()
-                .addLast(new MapPropertySource("local database", Map.of("processhub.durability.store", "jdbc")));
-        }
     }
 
     @Override

@@ -18,7 +18,7 @@ public class SampleApplication {
     public static void main(String[] args) {
         SpringApplication application = new SpringApplication(SampleApplication.class);
         application.addInitializers(new FreePort());
-        application.addInitializers(LocalDatabase::useByDefault);
+        application.addInitializers(Database::addDefaults);
         application.run(args);
     }
 

@@ -49,6 +49,16 @@ final class SampleJvm implements AutoCloseable {
         return start(launcher, name, program(), arguments);
     }
 
+    /**
+     * Start another main class of the tests, which must call {@link Tethered#premain}.
+     */
+    static SampleJvm startBy(List<String> launcher, String name, Class<?> main, List<String> arguments)
+            throws IOException {
+        List<String> program = new ArrayList<>(AotCache.options());
+        program.add(main.getName());
+        return start(launcher, name, program, arguments);
+    }
+
     private static List<String> program(String... options) {
         List<String> program = new ArrayList<>(List.of(options));
         program.addAll(AotCache.options());

@@ -26,7 +26,7 @@ final class SteppingPostgres implements AutoCloseable {
     private static final String FIND = "ls /usr/lib/postgresql/*/bin/pg_ctl | tail -1;"
             + " ls /usr/lib/*/faketime/libfaketime.so.1 | tail -1";
 
-    /** Arguments: directory, pg_ctl, libfaketime, port. PostgreSQL refuses root. */
+    /** Arguments: directory, pg_ctl, libfaketime, port, host. PostgreSQL refuses root. */
     private static final String SERVER = """
             cd "$1"
             if [ "$(id -u)" = 0 ]; then
@@ -34,8 +34,9 @@ final class SteppingPostgres implements AutoCloseable {
                 as="setpriv --reuid=postgres --regid=postgres --clear-groups"
             fi
             $as "$2" initdb -D data -o '-U test -A trust --no-sync'
+            echo 'host all all samenet trust' >> data/pg_hba.conf
             $as env LD_PRELOAD="$3" FAKETIME_TIMESTAMP_FILE="$1/offset" FAKETIME_NO_CACHE=1 DONT_FAKE_MONOTONIC=1 \\
-                "$2" start -D data -o "-h 127.0.0.1 -p $4 -k $1 -F"
+                "$2" start -D data -o "-h $5 -N 200 -p $4 -k $1 -F"
             read -r end
             $as "$2" stop -D data -m immediate
             """;
@@ -44,28 +45,39 @@ final class SteppingPostgres implements AutoCloseable {
 
     private final int port = FreePorts.first(1);
 
+    private final String host;
+
     private final Process process;
 
     /** Start the server, or skip the test if the programs are not installed. */
     static SteppingPostgres startOrSkip() throws IOException {
-        List<String> programs = Shell.run(List.of(FIND)).lines().filter((line) -> line.startsWith("/")).toList();
-        Prerequisites.require(programs.size() == 2, "requires the Debian packages postgresql and faketime");
-        return new SteppingPostgres(programs.getFirst(), programs.getLast());
+        return startOrSkip("127.0.0.1");
     }
 
-    private SteppingPostgres(String control, String faketime) throws IOException {
+    static SteppingPostgres startOrSkip(String host) throws IOException {
+        List<String> programs = Shell.run(List.of(FIND)).lines().filter((line) -> line.startsWith("/")).toList();
+        Prerequisites.require(programs.size() == 2, "requires the Debian packages postgresql and faketime");
+        return new SteppingPostgres(programs.getFirst(), programs.getLast(), host);
+    }
+
+    private SteppingPostgres(String control, String faketime, String host) throws IOException {
+        this.host = host;
         writeOffset(Duration.ZERO);
         Path log = Files.createDirectories(Path.of("target", "members")).resolve("postgres-" + this.port + ".log");
         this.process = new ProcessBuilder("sh", "-c", SERVER, "sh", this.directory.toString(), control, faketime,
-                String.valueOf(this.port))
+                String.valueOf(this.port), host)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
         awaitOffset(Duration.ZERO);
     }
 
+    int port() {
+        return this.port;
+    }
+
     String url() {
-        return "jdbc:postgresql://127.0.0.1:" + this.port + "/postgres?user=test";
+        return "jdbc:postgresql://" + this.host + ":" + this.port + "/postgres?user=test";
     }
 
     /** Set the server's clock to the real time plus an offset. */

@@ -14,7 +14,7 @@ import java.util.jar.Manifest;
  * class for members that run the classes under test, and as a Java agent for the others.
  * An agent is incompatible with {@link AotCache}.
  */
-final class Tethered {
+public final class Tethered {
 
     private static final int PARENT_IS_GONE = 99;
 

@@ -1,0 +1,197 @@
+package io.processhub.sample;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.sample.Deployment.Instance;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static io.processhub.sample.AwaitDefaults.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Deploys the sample with the database preset. Keys rotate every two seconds throughout.
+ */
+@Tag("root")
+class DeploymentIT {
+
+    private static final String WORKER = "worker";
+
+    private static final String CALL_ONLY = "processhub.cluster.call-only=true";
+
+    @Test
+    void aLoneInstanceIsReplacedGracefullyAndAfterAKill() throws Exception {
+        try (Deployment platform = new Deployment("lone", 3)) {
+            List<Instance> first = begin(platform);
+            List<Instance> second = platform.deploy(1, WORKER);
+            platform.stop(first);
+            platform.verify("replaced", second);
+            assertThat(platform.failures).isEmpty();
+
+            platform.kill(second.getFirst());
+            platform.jdbc.update(
+                    "insert into processhub_member select 'stale-' || i, cluster_name, '10.77.0.' || (50 + i) || ':5701', 'node', false, '', seen_at from processhub_member, generate_series(1, 200) i");
+            replaceInTime(platform);
+        }
+    }
+
+    private static List<Instance> begin(Deployment platform) throws IOException {
+        List<Instance> workers = platform.deploy(1, WORKER);
+        platform.addMonitors(workers.getFirst());
+        platform.verify("one", workers);
+        return workers;
+    }
+
+    private static List<Instance> replaceInTime(Deployment platform) throws IOException {
+        long start = System.nanoTime();
+        List<Instance> successor = platform.deploy(1, WORKER);
+        platform.awaitMonitors();
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+        platform.verify("replaced in " + elapsed.toMillis() + " ms", successor);
+        assertThat(elapsed).isLessThan(Duration.ofSeconds(15));
+        return successor;
+    }
+
+    @Tag("long")
+    @Test
+    void scalingAndDeploymentsFailNoCallAndFaultsLoseNoCommit() throws Exception {
+        try (Deployment platform = new Deployment("scaling", 14)) {
+            List<Instance> workers = begin(platform);
+            workers.addAll(platform.deploy(4, WORKER));
+            platform.verify("five", workers);
+            platform.stop(workers.subList(0, 4));
+            workers.subList(0, 4).clear();
+            platform.verify("one", workers);
+            platform.stop(workers);
+            workers = platform.deploy(2, WORKER);
+            platform.verify("none, then two", workers);
+
+            platform.deploy(1, "web", CALL_ONLY, "spring.application.name=web");
+            for (int i = 0; i < 2; i++) {
+                workers.addAll(platform.deploy(1, WORKER, "spring.application.version=2"));
+                platform.stop(List.of(workers.removeFirst()));
+            }
+            platform.verify("rolling", workers);
+            List<Instance> green = platform.deploy(3, WORKER, "spring.application.version=3");
+            platform.stop(workers);
+            platform.verify("blue/green", green);
+            assertThat(platform.failures).isEmpty();
+
+            Instance isolated = green.getFirst();
+            isolate(platform, isolated.place());
+            await().until(() -> !isolated.isReady());
+            platform.verify("partition", green.subList(1, 3));
+            new Links(platform.net).heal();
+            await().until(isolated::isReady);
+            platform.verify("healed", green);
+            while (green.size() > 1) {
+                platform.kill(green.removeFirst());
+                platform.verify("kill", green);
+            }
+            platform.kill(green.getFirst());
+            replaceInTime(platform);
+        }
+    }
+
+    private static void isolate(Deployment platform, int place) throws IOException {
+        new Links(platform.net).cut(
+                Links.Route.between(List.of(List.of(place),
+                        platform.net.members().filter((other) -> other != place).boxed().toList())),
+                Links.BlockMode.DROP);
+    }
+
+    @Tag("long")
+    @Test
+    void callersDisturbNothingAndTheirCallsAreEncrypted() throws Exception {
+        try (Deployment platform = new Deployment("callers", 4)) {
+            List<Instance> worker = begin(platform);
+            long since = System.nanoTime();
+            String certificates = "select certificates from processhub_member where not call_only";
+            String before = platform.jdbc.queryForObject(certificates, String.class);
+            List<Instance> web = platform.deploy(2, "web", CALL_ONLY, "spring.application.name=web");
+            String packets = platform.capture(() -> {
+                assertThat(platform.launch("job", CALL_ONLY, "spring.main.web-application-type=none").jvm().exitCode())
+                    .isZero();
+                platform.verify("web tier and job", worker);
+                return null;
+            });
+            assertThat(packets.length()).isGreaterThan(10_000);
+            assertThat(packets.contains(Deployment.MEMO)).as("clear text").isFalse();
+            assertThat(platform.jdbc.queryForObject(certificates, String.class)).isNotEqualTo(before);
+            assertThat(platform.failures).isEmpty();
+            await().until(() -> platform.memos().containsAll(List.of("job-call", "job-message")));
+
+            isolate(platform, 1);
+            await().until(() -> web.stream().noneMatch(Instance::isReady));
+            new Links(platform.net).heal();
+            await().until(() -> web.stream().allMatch(Instance::isReady));
+            platform.kill(web.getFirst());
+            platform.verify("web tier cut off and killed", worker);
+            assertThat(platform.verdict(since).starts()).as("moved or restarted").isEmpty();
+            assertThat(worker.getFirst().jvm().log()).doesNotContain("with a quorum of 2");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void outsidersDoNotJoinAndASuccessorNeverRunsBesideItsPredecessor() throws Exception {
+        try (Deployment platform = new Deployment("outsiders", 5)) {
+            List<Instance> production = begin(platform);
+            String host = platform.net.here().getHostAddress();
+            String server = " -U test -h " + host + " -p " + platform.postgres.port();
+            Shell.run(List.of("createdb" + server + " staging", "pg_dump" + server
+                    + " --exclude-table-data=processhub_child postgres | psql -q" + server + " staging"));
+            Instance staging = platform.launch(WORKER,
+                    "spring.datasource.url=" + platform.postgres.url().replace("/postgres?", "/staging?"));
+            await().until(staging::isReady);
+            assertThat(staging.api().get("/cluster").list("members").map((member) -> member.path("name").asString()))
+                .as("alone, on the network of its database")
+                .containsExactly(platform.net.controlAddress(2) + ":5701");
+            platform.stop(List.of(staging));
+            for (String option : List.of("spring.datasource.url=jdbc:postgresql://127.0.0.1/staging?user=test",
+                    "spring.datasource.url=jdbc:h2:mem:other")) {
+                Instance outsider = platform.launch(WORKER, option,
+                        "processhub.cluster.join.members=" + Net.address(1));
+                await().until(() -> outsider.jvm().log().contains("runs no children and is not ready"));
+                platform.verify("outsider", production);
+                platform.kill(outsider);
+            }
+            assertThat(platform.failures).isEmpty();
+
+            isolate(platform, 1);
+            Instance successor = platform.launch(WORKER);
+            await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(List.of(successor.jvm().log(), successor.health()))
+                    .allMatch((text) -> text.contains("[10.77.0.1:5701]. Open TCP port 5701")));
+            assertThat(successor.isReady()).isFalse();
+            Shell.run(List.of("ip netns exec " + platform.net.namespace(1)
+                    + " nft insert rule inet faults input tcp sport " + platform.postgres.port() + " drop"));
+            await().until(successor::isReady);
+            platform.awaitMonitors();
+            new Links(platform.net).heal();
+            platform.verify("predecessor cut off from everything", List.of(production.getFirst(), successor));
+        }
+    }
+
+    /** This also shows that the capture finds arguments that are not encrypted. */
+    @Tag("long")
+    @Test
+    void withoutThePresetTwoClustersAreReported() throws Exception {
+        try (Deployment platform = new Deployment("old", 4)) {
+            List<Instance> separate = platform.deploy(2, WORKER, "processhub.preset=none");
+            await().until(() -> separate.stream()
+                .allMatch((instance) -> instance.health().contains("otherCluster")
+                        && instance.jvm().log().contains("processhub.preset=database")));
+            platform.stop(separate);
+            List<Instance> switched = platform.deploy(2, WORKER, "processhub.cluster.ssl.generate-keys=false");
+            platform.addMonitors(switched.getFirst());
+            assertThat(platform.capture(() -> {
+                platform.verify("switched", switched);
+                return null;
+            }).contains(Deployment.MEMO)).isTrue();
+        }
+    }
+
+}
