@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * receive it.
  *
  * @param key the child ID, or {@code null} if the loss concerns passivated entities,
- * whose IDs were lost with their states
+ * whose IDs were lost with their states, or commits of the database
  * @param cause why the state was lost
  */
 public record StateLostEvent(@Nullable ChildKey key, Cause cause) {
@@ -18,7 +18,8 @@ public record StateLostEvent(@Nullable ChildKey key, Cause cause) {
 
         /**
          * All members that held the state are down or unreachable, so the child starts
-         * without it. The state returns if one of them was only disconnected.
+         * without it. The state returns if one of them was only disconnected. This cause
+         * is also reported if a failover or a restore has lost commits of the database.
          */
         NO_COPY,
 

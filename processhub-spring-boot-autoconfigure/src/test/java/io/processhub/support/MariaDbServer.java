@@ -83,4 +83,17 @@ public final class MariaDbServer implements AutoCloseable {
         return "jdbc:mariadb://127.0.0.1:" + this.port + "/hub?user=root";
     }
 
+    public void backUp() throws IOException {
+        runClient("mariadb-dump", "--result-file=" + this.directory.resolve("backup"));
+    }
+
+    public void restore() throws IOException {
+        runClient("mariadb", "--execute=source " + this.directory.resolve("backup"));
+    }
+
+    private void runClient(String program, String option) throws IOException {
+        DatabaseProcess.run(DatabaseProcess.commandAs("mysql", program, "--no-defaults", "--host=127.0.0.1",
+                "--port=" + this.port, "--user=root", option, "hub"));
+    }
+
 }

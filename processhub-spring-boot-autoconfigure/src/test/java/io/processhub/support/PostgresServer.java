@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 import javax.sql.DataSource;
 
+import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -36,22 +38,77 @@ public final class PostgresServer implements AutoCloseable {
         Prerequisites.require(
                 DatabaseProcess.program("initdb").isPresent() && DatabaseProcess.program("postgres").isPresent(),
                 MISSING);
-        return new PostgresServer();
+        return new PostgresServer(null);
     }
 
-    private PostgresServer() {
+    private PostgresServer(@Nullable PostgresServer primary) {
         try {
             this.directory = Files.createTempDirectory("processhub-postgres");
             this.port = DatabaseProcess.freePort();
             DatabaseProcess.chown(this.directory, "postgres");
-            DatabaseProcess.run(DatabaseProcess.commandAs("postgres", "initdb", "-D", data(), "-U", "test", "-A",
-                    "trust", "-E", "UTF8", "--no-sync"));
+            DatabaseProcess
+                .run((primary != null) ? primary.client("pg_basebackup", "-D", data(), "-R", "-c", "fast", "--no-sync")
+                        : DatabaseProcess.commandAs("postgres", "initdb", "-D", data(), "-U", "test", "-A", "trust",
+                                "-E", "UTF8", "--no-sync"));
             this.server = startServer();
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
         }
         awaitReady();
+    }
+
+    private List<String> client(String program, String... arguments) {
+        List<String> command = DatabaseProcess.commandAs("postgres", program, "-h", "127.0.0.1", "-p",
+                String.valueOf(this.port), "-U", "test");
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    private void configure(String setting) {
+        new JdbcTemplate(database()).execute("alter system set " + setting);
+        new JdbcTemplate(database()).execute("select pg_reload_conf()");
+    }
+
+    private void awaitTrue(String query) {
+        await().atMost(TestApplications.LONG)
+            .until(() -> new JdbcTemplate(database()).queryForObject(query, Boolean.class));
+    }
+
+    /** Start a streaming replica of this server. */
+    public PostgresServer startReplica(boolean synchronous) {
+        PostgresServer replica = new PostgresServer(this);
+        if (synchronous) {
+            configure("synchronous_standby_names = '*'");
+            awaitTrue("select count(*) = 1 from pg_stat_replication where sync_state = 'sync'");
+        }
+        return replica;
+    }
+
+    /** Let this replica receive the primary's commits so far, and no later ones. */
+    public void stopReplicating(PostgresServer primary) {
+        String position = new JdbcTemplate(primary.database()).queryForObject("select pg_current_wal_flush_lsn()::text",
+                String.class);
+        awaitTrue("select pg_last_wal_replay_lsn() >= '" + position + "'");
+        configure("primary_conninfo = ''");
+        awaitTrue("select count(*) = 0 from pg_stat_wal_receiver");
+    }
+
+    public void promote() {
+        awaitTrue("select pg_promote()");
+    }
+
+    public void backUp() throws IOException {
+        DatabaseProcess.run(client("pg_dump", "-Fc", "-f", this.directory.resolve("backup").toString(), "postgres"));
+    }
+
+    /**
+     * Restore the backup in one transaction, which can lose a deadlock with the clients.
+     */
+    public void restore() {
+        await().atMost(TestApplications.LONG)
+            .untilAsserted(() -> DatabaseProcess.run(client("pg_restore", "--clean", "--single-transaction", "-d",
+                    "postgres", this.directory.resolve("backup").toString())));
     }
 
     public DataSource database() {

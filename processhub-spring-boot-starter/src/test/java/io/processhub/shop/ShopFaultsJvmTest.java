@@ -2,12 +2,14 @@ package io.processhub.shop;
 
 import io.processhub.shop.Breakpoints.Kind;
 import io.processhub.shop.ShopScenario.Size;
+import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PostgresServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that states, SQL and messages agree after the faults of {@link ShopScenario}.
@@ -42,6 +44,39 @@ class ShopFaultsJvmTest {
                 ShopScenario shop = new ShopScenario("full-" + members, server.url(),
                         new Size(members, 1000, transfers, 100_000, true))) {
             shop.run(server::kill, server::restart, Kind.BEFORE_WRITE, Kind.AFTER_WRITE);
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = { "database", "divergence" })
+    void databaseFailsOverAndIsRestored(String strategy) throws Exception {
+        try (PostgresServer first = PostgresServer.startOrSkip();
+                PostgresServer second = first.startReplica(false);
+                DatabaseEndpoint endpoint = new DatabaseEndpoint(first.url());
+                ShopScenario shop = new ShopScenario("failover-" + strategy, endpoint.url(),
+                        new Size(2, 100, 200, 0, false), "processhub.partition-tolerance.strategy=" + strategy)) {
+            shop.startTransfers();
+            second.stopReplicating(first);
+            shop.awaitTransfers();
+            first.kill();
+            second.promote();
+            endpoint.switchTo(second.url());
+            shop.awaitWrites("an asynchronous failover");
+            second.backUp();
+            shop.awaitTransfers();
+            second.restore();
+            shop.awaitWrites("a restore");
+            try (PostgresServer third = second.startReplica(true)) {
+                shop.awaitTransfers();
+                endpoint.vanish();
+                third.promote();
+                endpoint.switchTo(third.url());
+                shop.awaitWrites("a vanished host");
+                shop.auditTotals();
+                shop.freezeMember(0);
+                shop.freezeMember(1);
+            }
         }
     }
 

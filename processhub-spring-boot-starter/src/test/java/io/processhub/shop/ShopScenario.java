@@ -78,6 +78,9 @@ final class ShopScenario implements AutoCloseable {
         this.size = size;
         this.pool.setJdbcUrl(url);
         this.pool.setMaximumPoolSize(2);
+        if (url.contains("postgresql")) {
+            this.pool.addDataSourceProperty("socketTimeout", "10");
+        }
         this.jdbc = new JdbcTemplate(this.pool);
         String id = url.contains("mysql") ? "id binary(16) primary key" : "id uuid primary key";
         // No constraint prevents a duplicate booking, order or copy.
@@ -142,6 +145,60 @@ final class ShopScenario implements AutoCloseable {
             awaitProgress("more load");
         }
         audit();
+    }
+
+    /** Start the members, and transfer money until {@link #auditTotals} is called. */
+    void startTransfers() throws IOException {
+        this.cluster.start();
+        this.load.add(this.cluster.callers((client, caller) -> {
+            Random random = new Random(caller);
+            for (int i = 0; this.running; i++) {
+                pause(random.nextInt(this.size.full() ? 200 : 3000));
+                this.books.transfer(client, wallet(random.nextInt(this.size.wallets())),
+                        wallet(random.nextInt(this.size.wallets())), caller + "-" + i, random.nextLong(1, 1L << 40));
+            }
+        }));
+        awaitTransfers();
+    }
+
+    void awaitTransfers() {
+        int target = this.books.transfers.get() + this.size.transfers();
+        until("more transfers", () -> this.books.transfers.get() >= target);
+    }
+
+    /** Wait until every wallet has accepted a write, and log how long that took. */
+    void awaitWrites(String fault) {
+        long start = System.nanoTime();
+        String key = UUID.randomUUID().toString();
+        this.cluster.forEach(0, this.size.wallets(), (client, i) -> this.books.deposit(client, wallet(i), key, 0));
+        log(fault + "; all wallets took writes within " + Duration.ofNanos(System.nanoTime() - start).toMillis()
+                + " ms");
+    }
+
+    /** Freeze a member for 12 s, and log how long it then accepts no writes. */
+    void freezeMember(int member) throws Exception {
+        this.cluster.freeze(member, Duration.ofSeconds(12));
+        long start = System.nanoTime();
+        until("the member takes writes",
+                () -> "ok".equals(this.cluster.send(member, "deposit " + wallet(0) + " " + UUID.randomUUID() + " 0")));
+        log("a freeze; the member took writes within " + Duration.ofNanos(System.nanoTime() - start).toMillis()
+                + " ms");
+        this.cluster.awaitConnected();
+    }
+
+    /** Check what must hold even if the database has lost acknowledged transfers. */
+    void auditTotals() {
+        this.running = false;
+        this.load.forEach(CompletableFuture::join);
+        until("all messages are delivered",
+                () -> count("select count(*) from PROCESSHUB_MESSAGE where status <> 'COMPENSATED'") == 0);
+        assertThat(this.books.audit(this.cluster, this.jdbc)).noneMatch((finding) -> finding.contains("its ledger"));
+        assertThat(this.jdbc.queryForList(
+                "select (convert_from(content, 'UTF8')::json ->> 'cents')::bigint from PROCESSHUB_ENTITY where content is not null",
+                Long.class))
+            .hasSize(this.size.wallets())
+            .anyMatch((cents) -> cents != 0)
+            .satisfies((all) -> assertThat(all.stream().mapToLong(Long::longValue).sum()).as("total money").isZero());
     }
 
     private void shop(JvmCluster.Client client, int caller) {

@@ -15,8 +15,10 @@ import java.util.stream.Collectors;
  * @param lost the monitors whose latest state does not continue the saved one
  * @param unreported the lost states that the hub has not logged
  * @param older the monitors that at any time used an earlier version of the saved state
+ * @param falselyReported the states that the hub has logged as lost, although their
+ * monitors never lacked them
  */
-record StateVerdict(Set<String> lost, Set<String> unreported, Set<String> older) {
+record StateVerdict(Set<String> lost, Set<String> unreported, Set<String> older, Set<String> falselyReported) {
 
     private static final Pattern REPORT = Pattern.compile("state of child '?([\\w-]+)'?(?: is lost|: NO_COPY)");
 
@@ -39,16 +41,23 @@ record StateVerdict(Set<String> lost, Set<String> unreported, Set<String> older)
             }
         });
         Set<String> unreported = new TreeSet<>(lost);
-        unreported.removeAll(log.stream()
+        Set<String> reported = log.stream()
             .flatMap((line) -> REPORT.matcher(line).results())
             .map((match) -> match.group(1))
-            .collect(Collectors.toSet()));
-        return new StateVerdict(lost, unreported, older);
+            .collect(Collectors.toCollection(TreeSet::new));
+        unreported.removeAll(reported);
+        reported.removeIf((child) -> !saved.containsKey(child) || lost.contains(child)
+                || calls.byChild()
+                    .get(child)
+                    .stream()
+                    .anyMatch((call) -> call.state().since() != saved.get(child).since()));
+        return new StateVerdict(lost, unreported, older, reported);
     }
 
     /** Return the monitors whose state fails a scenario that permits the given loss. */
     Set<String> violations(Fault.StateLoss permitted) {
         Set<String> violations = new TreeSet<>(this.older);
+        violations.addAll(this.falselyReported);
         violations.addAll(switch (permitted) {
             case NONE -> this.lost;
             case REPORTED -> this.unreported;

@@ -43,6 +43,12 @@ class StateVerdictTest {
         }
     }
 
+    @Test
+    void reportWithoutALossFails() {
+        assertThat(verdict("Lost state of child site-1: NO_COPY", new State(7, 50)).violations(StateLoss.ALL))
+            .containsExactly("site-1");
+    }
+
     private static StateVerdict verdict(String log, State... states) {
         Calls calls = Calls.of(IntStream.range(0, states.length)
             .mapToObj((i) -> new Target.Call("site-1", "A", 1, 1, i, i, states[i])));

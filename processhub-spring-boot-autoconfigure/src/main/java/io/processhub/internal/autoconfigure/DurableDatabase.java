@@ -3,9 +3,11 @@ package io.processhub.internal.autoconfigure;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Set;
 
 import javax.sql.DataSource;
 
+import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.autoconfigure.properties.DurabilityProperties;
@@ -13,13 +15,17 @@ import io.processhub.internal.autoconfigure.properties.PropertyValidation;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.HubConnectionPool;
+import io.processhub.internal.store.jdbc.JdbcChildTable;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
 import io.processhub.internal.store.jdbc.SchemaCheck;
+import io.processhub.internal.store.jdbc.SqlExecutor;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.NotStoredException;
 import org.slf4j.Logger;
@@ -138,6 +144,11 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
         }
         TestRows.cleanUpEntities(this, beans);
         return store;
+    }
+
+    ChildTable childTable(Set<ChildKey> retainedKeys, WriteMonitor monitor) {
+        return new JdbcChildTable(new SqlExecutor(this.connections, this.timeout), this.tables.prefix() + "CHILD",
+                this.hubId, retainedKeys, monitor);
     }
 
     EntityStore entityStore() {

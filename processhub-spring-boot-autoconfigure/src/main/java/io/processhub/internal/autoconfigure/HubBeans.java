@@ -47,6 +47,7 @@ import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.source.ChildSources;
@@ -201,7 +202,11 @@ public final class HubBeans {
         Duration delay = PropertyValidation.under(DurableDatabase.PREFIX,
                 this.properties.durability()::checkedCheckpointDelay);
         if (!hasCustomStore()) {
-            return DurableStores.monitored(get(RegistryStore.class), get(DurableStates.class), delay, List.of());
+            DurableDatabase database = get(DurableDatabase.class);
+            DurableStores plain = DurableStores.monitored(get(RegistryStore.class), get(DurableStates.class), delay,
+                    List.of());
+            return new DurableStores(database.childTable(configuredKeys(), plain.monitor()), plain.states(), delay,
+                    List.of(), plain.monitor());
         }
         String registry = customStore(RegistryStore.class, "");
         String states = customStore(DurableStates.class, "");
@@ -356,8 +361,11 @@ public final class HubBeans {
 
             StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
                     HazelcastStateStore.nonDurableId(this.properties.hubId()));
-            store = new HubStores(nonDurable, new DurableStateStore(map, get(DurableStores.class).states(),
-                    stateRows(durable), get(DurableStores.class).monitor()), types::isDurable);
+            store = new HubStores(nonDurable,
+                    new DurableStateStore(map, get(DurableStores.class).states(), stateRows(durable),
+                            (get(DurableStores.class).registry() instanceof ChildTable table) ? table : null,
+                            get(DurableStores.class).monitor()),
+                    types::isDurable);
         }
         if (store.database() != null) {
             ReactiveTransactions.observe(this.factory);

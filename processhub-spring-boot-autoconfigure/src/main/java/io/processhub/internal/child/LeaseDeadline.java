@@ -68,7 +68,7 @@ public final class LeaseDeadline {
     }
 
     /** Return whether children may run only while a quorum confirms the lease. */
-    boolean isRequired() {
+    public boolean isRequired() {
         return this.required;
     }
 

@@ -112,7 +112,7 @@ final class CoordinatorParts {
         this.lateStarts = new LateStarts(member, view, calls, settings.tombstoneRetention());
         this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.lateStarts);
         this.startHandler = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles,
-                this.restarts, times);
+                this.restarts, times, this.registry.firstSync());
         this.stops = new StopRequests(member, view, calls, this.quorum);
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings);

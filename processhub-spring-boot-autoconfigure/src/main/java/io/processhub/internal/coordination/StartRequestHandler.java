@@ -30,6 +30,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
+import io.processhub.internal.registry.FirstSync;
 import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,8 @@ final class StartRequestHandler {
      * placement.
      */
     private static final int MAX_HOPS = 3;
+
+    private static final Duration SYNC_POLL = Duration.ofMillis(50);
 
     private static final int TIMEOUT_SECONDS = 30;
 
@@ -66,10 +69,13 @@ final class StartRequestHandler {
 
     private final LeaseTimes times;
 
+    private final FirstSync firstSync;
+
     private final Map<ChildKey, Deque<Order>> orders = new HashMap<>();
 
     StartRequestHandler(LocalMember member, LocalChildren children, MapCalls calls, QuorumProtocol quorum,
-            StrategyCalls strategies, Roles roles, Restarts restarts, LeaseTimes times) {
+            StrategyCalls strategies, Roles roles, Restarts restarts, LeaseTimes times, FirstSync firstSync) {
+        this.firstSync = firstSync;
         this.restarts = restarts;
         this.member = member;
         this.children = children;
@@ -320,6 +326,12 @@ final class StartRequestHandler {
             order.confirmed = true;
             this.calls.restore(row);
             return true;
+        }
+        if (row == null && !this.firstSync.isComplete() && !ChildTraits.of(order.spec.key()).startsOnDemand()) {
+            // The map may have lost the record, and a second start would replace the
+            // state of the running child.
+            this.member.later(SYNC_POLL, () -> up(order.spec.key()));
+            return false;
         }
         long above = (row == null) ? 0 : row.epoch();
         Role role = this.strategies.role(0);

@@ -1,17 +1,27 @@
 package io.processhub.internal.hub;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 
+import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.MemberId;
+import io.processhub.StopResult;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.type.ChildTypes;
@@ -35,9 +45,12 @@ final class CheckpointCleaner {
 
     private final RegistryView view;
 
+    private final boolean quorate;
+
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_DELETES);
 
-    CheckpointCleaner(HubStores store, ChildTypes types, RegistryView view) {
+    CheckpointCleaner(HubStores store, ChildTypes types, RegistryView view, boolean quorate) {
+        this.quorate = quorate;
         this.store = store;
         this.types = types;
         this.view = view;
@@ -60,6 +73,33 @@ final class CheckpointCleaner {
         if (!stopped.isEmpty()) {
             Threads.virtual("processhub-forget").start(() -> stopped.forEach(this::delete));
         }
+    }
+
+    /**
+     * Delay the result of a stop until no instance on another side of a partition can
+     * commit. Never blocks.
+     */
+    CompletionStage<StopResult> fence(StopResult result) {
+        DurableStateStore durable = this.store.durable();
+        if (durable == null || this.quorate) {
+            return CompletableFuture.completedFuture(result);
+        }
+        Map<ChildKey, List<MemberId>> stopped = Collections.synchronizedMap(new LinkedHashMap<>(result.stopped()));
+        List<ChildError> errors = Collections.synchronizedList(new ArrayList<>(result.errors()));
+        List<CompletableFuture<?>> deletions = new ArrayList<>();
+        for (ChildKey key : result.stopped().keySet()) {
+            if (this.view.get(key) instanceof ChildRecord row && row.isRemoved() && DurableRecords.isDurable(row)
+                    && (this.types.beanType(row.spec().type()) == null || this.types.hasState(row.spec().type()))) {
+                deletions.add(durable.deleteRow(key, row.startId()).toCompletableFuture().whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        stopped.remove(key);
+                        errors.add(new ChildError.TimedOut(key, "the deletion of its state"));
+                    }
+                }));
+            }
+        }
+        return CompletableFuture.allOf(deletions.toArray(CompletableFuture[]::new))
+            .handle((_, _) -> new StopResult(stopped, errors));
     }
 
     private @Nullable ChildRecord purged(RegistryCommand command) {

@@ -208,7 +208,8 @@ final class EffectExecutor {
             case Effect.Renewed renewed -> this.threads.renewed(renewed.until());
             case Effect.Limit limit -> this.threads.limit(limit);
             case Effect.CompleteStart start -> this.requests.starts().complete(start.request(), start.result());
-            case Effect.CompleteStop stop -> this.requests.stops().complete(stop.request(), stop.result());
+            case Effect.CompleteStop stop -> this.checkpointCleaner.fence(stop.result())
+                .thenAccept((result) -> this.requests.stops().complete(stop.request(), result));
             case Effect.CompleteUpdate update -> this.requests.updates().complete(update.request(), update.result());
             case Effect.CompleteMove move ->
                 this.requests.moves().complete(move.request(), Optional.ofNullable(move.failure()));

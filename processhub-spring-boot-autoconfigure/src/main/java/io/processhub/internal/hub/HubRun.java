@@ -54,6 +54,7 @@ import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
@@ -152,6 +153,8 @@ final class HubRun {
 
     private final StateMaintenance maintenance;
 
+    private final @Nullable DatabaseMaintenance databaseMaintenance;
+
     private final ChildTimers childTimers;
 
     private final HubStores store;
@@ -221,7 +224,7 @@ final class HubRun {
                 execution.maxQueuedBytes());
         this.delivery = new MessageDelivery(self.id(), states, types.json(), this.calls, (key) -> mailbox(key, false));
         this.sender = new MessageSender(this.hubId, this.delivery, states, types.json(), guardedObserver);
-        this.messagePoller = new MessagePoller(this.delivery, this::pollsMessages);
+        this.messagePoller = new MessagePoller(this.delivery, this::pollsForAll);
         // Use the cluster's time, because members compare each other's timestamps in
         // epochs and in the records of stopped children.
         MonotonicClock clock = new MonotonicClock(cluster.time());
@@ -235,7 +238,12 @@ final class HubRun {
                         new ExecutionMonitor(execution), this.childTimers, this.delivery::deliver),
                 this.locator::isClaimed);
         this.stalls = new StallReports(self.id(), this.coordinator, this.threads, cluster);
-        this.maintenance = new StateMaintenance(this.threads, checkpoints, types, cluster::isMerging);
+        this.maintenance = new StateMaintenance(this.threads, checkpoints, types, cluster::isMerging,
+                new PassivatedEntityLoss(this.view, checkpoints, types));
+        this.databaseMaintenance = (this.store.durable() instanceof DurableStateStore durable
+                && durable.children() != null) ? new DatabaseMaintenance(this, checkpoints,
+                        new RegistryComparison(durable, this.view, map, this::post), this.maintenance::verifySoon)
+                        : null;
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
@@ -244,7 +252,7 @@ final class HubRun {
         this.departure = new Departure(this.hubId, this, this.drain, arbiter, listener);
         EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, arbiter, this.view, this.requests,
                 this.departure::drained, listener, this.threads,
-                new CheckpointCleaner(states.store(), types, this.view), this::post);
+                new CheckpointCleaner(states.store(), types, this.view, this.lease.isRequired()), this::post);
         this.loop = new HubLoop(this.hubId, this.coordinator, (effects) -> {
             updateQuorumGuard(guard);
             performer.executeAll(effects);
@@ -335,7 +343,10 @@ final class HubRun {
             post(new CoordinatorInput.Received(new Message.Goodbye(before)));
         }
         this.threads.open();
-        this.maintenance.open();
+        this.maintenance.open(this.dueWork);
+        if (this.databaseMaintenance != null) {
+            this.dueWork.start("compare this member with the database", this.databaseMaintenance);
+        }
         this.timer.add("check the stored states", this.maintenance);
         this.timer.add("fire alarms and passivate entities", this.childTimers);
         this.loop.start();
@@ -473,7 +484,7 @@ final class HubRun {
     /**
      * The oldest member polls.
      */
-    private boolean pollsMessages() {
+    boolean pollsForAll() {
         return this.coordinator.members()
             .stream()
             .filter((member) -> !member.isLeaving())

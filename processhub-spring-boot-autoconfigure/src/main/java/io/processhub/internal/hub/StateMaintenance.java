@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.ChildKey;
-import io.processhub.StateLostEvent;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.Threads;
@@ -52,7 +52,7 @@ final class StateMaintenance implements Runnable {
 
     private final AtomicBoolean due = new AtomicBoolean();
 
-    private final AtomicBoolean lost = new AtomicBoolean();
+    private final PassivatedEntityLoss passivated;
 
     private final AtomicBoolean busy = new AtomicBoolean();
 
@@ -61,7 +61,9 @@ final class StateMaintenance implements Runnable {
     private volatile Runnable unsubscribe = () -> {
     };
 
-    StateMaintenance(ChildThreads children, Checkpoints checkpoints, ChildTypes types, BooleanSupplier merging) {
+    StateMaintenance(ChildThreads children, Checkpoints checkpoints, ChildTypes types, BooleanSupplier merging,
+            PassivatedEntityLoss passivated) {
+        this.passivated = passivated;
         this.merging = merging;
         this.children = children;
         this.checkpoints = checkpoints;
@@ -70,13 +72,20 @@ final class StateMaintenance implements Runnable {
             .anyMatch((type) -> !checkpoints.store().isDurable(type));
     }
 
-    void open() {
+    void open(DueWork polling) {
         if (this.checkpoints.store().memory() instanceof ReplicatedStateStore map) {
             this.unsubscribe = map.onPartitionLost(() -> {
-                this.lost.set(true);
-                this.due.set(true);
+                this.passivated.partitionLost();
+                verifySoon();
             });
+            if (this.entitiesInMemory) {
+                polling.start("check the passivated entities", this.passivated);
+            }
         }
+    }
+
+    void verifySoon() {
+        this.due.set(true);
     }
 
     void close() {
@@ -120,9 +129,6 @@ final class StateMaintenance implements Runnable {
     private void verify() throws InterruptedException {
         Set<ChildKey> keys = this.due.getAndSet(false) ? this.children.alive() : Set.copyOf(this.failed);
         this.failed.clear();
-        if (this.lost.getAndSet(false) && this.entitiesInMemory) {
-            this.checkpoints.lost(null, StateLostEvent.Cause.NO_COPY);
-        }
         Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS);
         for (ChildKey key : keys) {
             permits.acquire();

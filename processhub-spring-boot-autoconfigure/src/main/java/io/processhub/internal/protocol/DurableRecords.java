@@ -90,7 +90,7 @@ public final class DurableRecords {
                 || before.isPaused() != after.isPaused() || block(before.epoch()) != block(after.epoch());
     }
 
-    private static long block(long epoch) {
+    static long block(long epoch) {
         return Math.floorDiv(epoch, RegistryCommand.UNSEEN);
     }
 

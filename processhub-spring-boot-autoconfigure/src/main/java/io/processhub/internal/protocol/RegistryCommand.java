@@ -248,8 +248,9 @@ public sealed interface RegistryCommand {
 
     /**
      * Pauses or resumes a child. The members that run a paused child end it and release
-     * their claims, and no member takes a claim until the child is resumed. Resuming a
-     * child that has never been paused changes nothing.
+     * their claims, and no member takes a claim until the child is resumed. A resume is
+     * recorded even if the child is not paused here, because another side of a partition
+     * may have paused it.
      *
      * @param startId the ID of the request that started the child, so that a delayed
      * command does not affect a later child with the same ID
@@ -261,8 +262,7 @@ public sealed interface RegistryCommand {
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
             if (current == null || current.isRemoved() || current.startId() != this.startId
-                    || current.pauseRevision() >= this.revision
-                    || !this.paused && !current.isPaused() && current.pauseRevision() == 0) {
+                    || current.pauseRevision() >= this.revision) {
                 return current;
             }
             ChildSpec next = ReservedMetadata.removeFrom(current.spec())

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +26,9 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.store.StateQueries;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -134,8 +137,11 @@ public final class Watches {
             joined.put(key, (subscription != null) ? List.copyOf(subscription.joining) : List.of());
         }
         Map<ChildKey, StoredState> found = new HashMap<>();
-        if (!type.isEmpty()) {
-            this.reader.storesOf(type).forEach((store) -> found.putAll(store.peekAll(keys)));
+        Set<ChildKey> inMemory = new HashSet<>();
+        for (StateQueries store : type.isEmpty() ? List.<StateQueries>of() : this.reader.storesOf(type)) {
+            Map<ChildKey, StoredState> states = store.peekAll(keys);
+            found.putAll(states);
+            inMemory.addAll((store instanceof DurableStateStore) ? Set.of() : states.keySet());
         }
         joined.forEach((key, watchers) -> {
             StoredState stored = found.get(key);
@@ -143,7 +149,7 @@ public final class Watches {
                     || this.registry.apply(key).filter((row) -> row.startId() == stored.startId()).isPresent());
             Subscription subscription = this.subscriptions.get(key);
             if (subscription != null && typeOf(key).equals(type)) {
-                subscription.update(type, current ? stored : null, watchers);
+                subscription.update(type, current ? stored : null, inMemory.contains(key), watchers);
             }
         });
     }
@@ -170,9 +176,10 @@ public final class Watches {
 
         private @Nullable StoredState stamp;
 
-        synchronized void update(String type, @Nullable StoredState stored, List<Watcher<?>> joined) {
-            // A backup may be behind the copy that was read before its member died.
-            boolean older = stored != null && this.stamp != null && this.stamp.isNewerThan(stored);
+        synchronized void update(String type, @Nullable StoredState stored, boolean inMemory, List<Watcher<?>> joined) {
+            // A backup may be behind the copy that was read before its member died. The
+            // database is the truth, even if it has gone back.
+            boolean older = inMemory && stored != null && this.stamp != null && this.stamp.isNewerThan(stored);
             this.stamp = (stored != null && !older)
                     ? new StoredState(stored.startId(), stored.epoch(), stored.version(), null) : this.stamp;
             Value before = this.latest;

@@ -51,7 +51,7 @@ public final class CheckpointWriter {
 
     private byte @Nullable [] written;
 
-    private long writtenVersion;
+    private volatile long writtenVersion;
 
     /** The highest version that has been sent to the store. */
     private long version;
@@ -113,6 +113,11 @@ public final class CheckpointWriter {
         return Duration.ofMillis((failures > 1) ? 200 : 0);
     }
 
+    /** Return the last version that the store has confirmed. */
+    long writtenVersion() {
+        return this.writtenVersion;
+    }
+
     StateClaim claim() {
         return this.claim;
     }
@@ -171,7 +176,7 @@ public final class CheckpointWriter {
 
     /**
      * Compare the store with what this writer last read or wrote. Fence the child if its
-     * state has been replaced, and write the state again if the store has lost it.
+     * state has been replaced, and write the state again if the map has lost it.
      */
     CompletionStage<?> verify() {
         byte[] known;
@@ -186,7 +191,8 @@ public final class CheckpointWriter {
             long epoch = this.claim.epoch();
             boolean intact = entry != null && entry.isOpenedBy(epoch, writer.lineage())
                     && entry.version() >= knownVersion;
-            if (!intact && entry != null && (entry.epoch() > epoch || known == null)) {
+            if (!intact && entry != null
+                    && (entry.epoch() > epoch || known == null || this.store instanceof StateRow)) {
                 supersede(Math.max(epoch, entry.epoch()));
             }
             else if (!intact && known != null && isOpen()) {
@@ -447,7 +453,8 @@ public final class CheckpointWriter {
     private CompletionStage<StateStore.Stamp> submit(StateClaim writer, Attempt attempt) {
         try {
             if (this.store instanceof StateRow row) {
-                return row.commit(writer, attempt.version(), attempt.state(), attempt.attachments());
+                return row.commit(writer, this.writtenVersion, attempt.version(), attempt.state(),
+                        attempt.attachments());
             }
             return (attempt.confirms() > 0) ? this.store.confirm(writer, attempt.version(), attempt.state())
                     : this.store.save(writer, attempt.version(), attempt.state());

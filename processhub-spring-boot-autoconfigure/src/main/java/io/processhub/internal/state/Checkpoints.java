@@ -161,20 +161,27 @@ public final class Checkpoints {
             log.info("Lost state of {}: {}", subject, cause);
         }
         else if (conflict) {
-            log.warn(
-                    "The state of {} differed between the sides of a network partition, or between two starts"
-                            + " of that ID{}. One state was kept, and"
-                            + " changes to the other may be lost. To prevent this, use a quorum strategy"
-                            + " (processhub.partition-tolerance.strategy) and processhub.durability.store.",
-                    subject, suppressed);
+            log.warn("The state of {} differed between the sides of a network partition, or between two starts"
+                    + " of that ID{}. One state was kept, and"
+                    + " changes to the other may be lost. A durable child with a State"
+                    + " cannot have such a conflict.", subject, suppressed);
         }
         else {
             log.warn("Any saved state of {} is lost, because all members that held it are down or unreachable{}."
                     + " Calls that need it find an empty state. It is restored if one of them was only disconnected. To keep more copies,"
-                    + " set processhub.cluster.backups, processhub.cluster.zone or processhub.durability.store.",
+                    + " raise processhub.cluster.backups, spread the members over zones, or "
+                    + ((store().durable() != null) ? "make the type durable." : "set processhub.durability.store."),
                     subject, suppressed);
         }
         this.losses.accept(new StateLostEvent(key, cause));
+    }
+
+    /** Log, count and publish that the database has lost commits. */
+    public void databaseWentBack() {
+        this.missing.increment();
+        log.error(
+                "The database has lost commits that it had confirmed, probably in a failover or a restore. Their states, idempotency keys and messages are lost together with their SQL. This member's children and watches now reload what is stored. To prevent such a loss in a failover, use synchronous replication.");
+        this.losses.accept(new StateLostEvent(null, StateLostEvent.Cause.NO_COPY));
     }
 
     /**
@@ -184,7 +191,7 @@ public final class Checkpoints {
         String suppressed = this.lossWarnings.next("fenced", System.nanoTime());
         if (suppressed != null) {
             log.warn(
-                    "Child {} was fenced: its state is owned by newer epoch {} (local epoch {}). Stopping the local instance{}.",
+                    "Child {} was fenced: the store no longer has its state as this instance knows it (stored epoch {}, local epoch {}). Stopping the local instance{}.",
                     claim.key(), by, claim.epoch(), suppressed);
         }
     }

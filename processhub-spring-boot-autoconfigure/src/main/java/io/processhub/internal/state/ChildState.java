@@ -256,18 +256,20 @@ public final class ChildState {
         requireWritable();
         confirm();
         if (changes.isEmpty()) {
-            return transaction.lock(own.key(), own.ownedUnder(this.claim.epoch())) ? (_) -> {
-            } : null;
+            return transaction.lock(own.key(), own.ownedUnder(this.claim.epoch(), this.writer.writtenVersion()))
+                    ? (_) -> {
+                    } : null;
         }
         StateJournal.Write content = read((current) -> current.preview(changes));
-        ConditionalEntityStore.Replace write = own.write(this.claim.epoch(), this.writer.reserveVersion(),
-                content.bytes());
+        ConditionalEntityStore.Replace write = own.write(this.claim.epoch(), this.writer.writtenVersion(),
+                this.writer.reserveVersion(), content.bytes());
         return !transaction.write(new TransactionalStore.Commit(key(), write, content.attachments())) ? null
                 : (committed) -> {
                     if (!committed) {
                         revoke(write);
                         return;
                     }
+                    own.committed(write);
                     synchronized (this.writer) {
                         this.journal.applyWritten(changes);
                         this.keys.stored(this.journal.keyCount());

@@ -160,7 +160,8 @@ public final class StateLoader {
     private void reportLoss() {
         if (this.startedEmpty.get()
                 && this.checkpoints.store().mapOf(this.request.type()) instanceof ReplicatedStateStore map
-                && map.hasLostPartitionOf(this.claim.key()) && this.startedEmpty.getAndSet(false)) {
+                && map.hasLostPartitionOf(this.claim.key()) && this.owner.holdsClaim()
+                && this.startedEmpty.getAndSet(false)) {
             this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.NO_COPY);
         }
     }

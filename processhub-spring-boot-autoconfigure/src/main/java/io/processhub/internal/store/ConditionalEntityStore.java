@@ -17,6 +17,15 @@ public interface ConditionalEntityStore extends EntityStore {
     /** Return the entries that exist. Neither takes locks nor waits for them. */
     Map<ChildKey, Entry> read(Collection<ChildKey> keys);
 
+    /** Return the entries that exist, without their content. */
+    Map<ChildKey, Entry> readVersions(Collection<ChildKey> keys);
+
+    /**
+     * Return the keys that follow another, in the store's order, with the epoch of each
+     * empty entry and 0 for any other.
+     */
+    List<Map.Entry<ChildKey, Long>> scanEmpty(String after, int limit);
+
     /**
      * Apply each write whose condition holds, at most one per entity.
      * @return the keys of the writes that are known to be applied; others may have been

@@ -2,7 +2,6 @@ package io.processhub.internal.store;
 
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -10,11 +9,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.ChildTraits;
-import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.store.ConditionalEntityStore.Expected;
+import io.processhub.internal.protocol.StartFencing;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
-import io.processhub.internal.store.TransactionalStore.Commit;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +34,21 @@ public final class DurableStateStore implements StateStore, StateQueries {
 
     private final WriteMonitor monitor;
 
+    private final @Nullable ChildTable children;
+
+    private final StateQueue<StateQueue.Command, ChildRecord> startChecks;
+
     /**
      * Create a store.
      * @param memory the store that is backed by the Hazelcast map
      * @param rows {@code null} if the hub has custom stores and no durable entity types
+     * @param children {@code null} if the hub has custom stores
      */
     public DurableStateStore(ReplicatedStateStore memory, DurableStates states, @Nullable StateRows rows,
-            WriteMonitor monitor) {
+            @Nullable ChildTable children, WriteMonitor monitor) {
+        this.children = children;
+        this.startChecks = StateQueue.blocking(
+                (batch) -> Objects.requireNonNull(children).find(batch.stream().map(StateQueue.Command::key).toList()));
         this.monitor = monitor;
         this.memory = memory;
         this.rows = rows;
@@ -57,7 +64,7 @@ public final class DurableStateStore implements StateStore, StateQueries {
         if (ChildTraits.of(claim.key()).stateOutlivesRecord()) {
             return HubStores.Opened.in(new StateRow(rows(), claim.key(), claim.key(), transactional, null), claim);
         }
-        return open(claim).thenCompose((entry) -> {
+        return open((this.children != null) ? claim.asOnlyStart() : claim).thenCompose((entry) -> {
             byte[] content = (transactional && database() != null && rows().supportsTransactions())
                     ? StateRow.pointer(claim.startId(), entry.bytes()) : entry.bytes();
             if (entry.epoch() != claim.epoch() || entry.startId() != claim.startId() || content == null
@@ -70,9 +77,43 @@ public final class DurableStateStore implements StateStore, StateQueries {
                 if (!stamp.equals(new Stamp(claim.epoch(), entry.version() + 1))) {
                     throw new IllegalStateException("Another instance changed the state while it was being opened");
                 }
-                return HubStores.Opened.in(StateRow.follow(rows(), claim.key(), content, transactional), claim);
+                return follow(claim, content, transactional).thenCompose((row) -> HubStores.Opened.in(row, claim))
+                    .thenCompose((opened) -> requireCurrentStart(claim).thenApply((_) -> opened));
             });
         });
+    }
+
+    /**
+     * A merge can leave the pointer of another start. An earlier version accepted two
+     * starts, and continued with the row that the pointer names. If that row has been
+     * deleted, its start was stopped.
+     */
+    private CompletionStage<StateRow> follow(StateClaim claim, byte[] pointer, boolean plain) {
+        StateRow named = StateRow.follow(rows(), claim.key(), pointer, plain);
+        ChildKey own = StateRow.rowKey(claim.key(), claim.startId());
+        return named.key().equals(own) ? CompletableFuture.completedFuture(named) : rows().read(named.key())
+            .thenApply((row) -> (row != null) ? named : new StateRow(rows(), claim.key(), own, plain, null));
+    }
+
+    /**
+     * A stop is stored before it deletes the row. A row that has been opened is therefore
+     * either deleted by the stop, or here.
+     */
+    private CompletionStage<?> requireCurrentStart(StateClaim claim) {
+        return this.startChecks.send(claim::key).thenCompose((stored) -> {
+            if (!StartFencing.hasEnded(stored, claim.startId(), claim.epoch())) {
+                return CompletableFuture.allOf();
+            }
+            Objects.requireNonNull(this.children).suspectBuckets().add(ChildTable.bucketOf(claim.key()));
+            return deleteRow(claim.key(), claim.startId()).thenRun(() -> {
+                throw new IllegalStateException(
+                        "The child has been stopped, possibly on another side of a network partition");
+            });
+        });
+    }
+
+    public @Nullable ChildTable children() {
+        return this.children;
     }
 
     @Nullable TransactionalStore database() {
@@ -119,7 +160,8 @@ public final class DurableStateStore implements StateStore, StateQueries {
         if (entry == null || entry.bytes() == null || !StateRow.isPointer(entry.bytes())) {
             return entry;
         }
-        StateRow row = StateRow.follow(rows(), key, entry.bytes(), false);
+        StateRow row = follow(new StateClaim(key, entry.startId(), 0), entry.bytes(), false).toCompletableFuture()
+            .join();
         return row.fromRow(entry.startId(),
                 Objects.requireNonNullElse(rows().peek(row.key()), new StoredState(0, 0, 0, null)));
     }
@@ -129,23 +171,10 @@ public final class DurableStateStore implements StateStore, StateQueries {
         return this.memory.delete(key, epoch);
     }
 
-    CompletionStage<?> deleteStopped(StateClaim last) {
-        TransactionalStore database = database();
-        CompletionStage<?> deleted = delete(last.key(), last.epoch());
-        if (database == null || !database.isInstalled()) {
-            return deleted;
-        }
-        ChildKey key = StateRow.rowKey(last.key(), last.startId());
-        return deleted
-            .thenCompose((_) -> rows()
-                .send(new StateRows.Request(last.key(), StateCommand.Forget.check(key), Attachments.NONE, false)))
-            .thenAcceptAsync((row) -> {
-                if (row != null && row.epoch() <= last.epoch()) {
-                    database.commit(List.of(new Commit(last.key(),
-                            new ConditionalEntityStore.Delete(key, new Expected(row.epoch(), 0, Long.MAX_VALUE)),
-                            new Attachments(Map.of(), List.of(), true))));
-                }
-            }, Threads.virtual("processhub-forget")::start);
+    /** Delete the row of a stopped start, which fences all its instances. */
+    public CompletionStage<?> deleteRow(ChildKey child, long startId) {
+        return (this.rows != null && this.rows.supportsTransactions())
+                ? this.rows.deleteStopped(child, StateRow.rowKey(child, startId)) : CompletableFuture.allOf();
     }
 
     @Override
@@ -171,11 +200,11 @@ public final class DurableStateStore implements StateStore, StateQueries {
         return new DurableAlarmIndex(rows().entities());
     }
 
-    WriteMonitor.Status writes() {
-        return this.monitor.status();
+    public WriteMonitor monitor() {
+        return this.monitor;
     }
 
-    private StateRows rows() {
+    public StateRows rows() {
         return Objects.requireNonNull(this.rows, "This hub has no store for durable entities");
     }
 

@@ -50,8 +50,9 @@ public record HubStores(StateStore memory, @Nullable DurableStateStore durable, 
 
     /** Delete everything that is stored for a stopped child. */
     public CompletionStage<?> deleteStopped(String type, StateClaim last) {
-        return (mapOf(type) instanceof DurableStateStore store) ? store.deleteStopped(last)
-                : this.memory.delete(last.key(), last.epoch());
+        CompletionStage<?> entry = mapOf(type).delete(last.key(), last.epoch());
+        return (mapOf(type) instanceof DurableStateStore store)
+                ? store.deleteRow(last.key(), last.startId()).thenCompose((_) -> entry) : entry;
     }
 
     public StateQueries forType(String type) {
@@ -71,7 +72,7 @@ public record HubStores(StateStore memory, @Nullable DurableStateStore durable, 
     }
 
     public WriteMonitor.Status durableWrites() {
-        return (this.durable != null) ? this.durable.writes() : WriteMonitor.Status.NONE;
+        return (this.durable != null) ? this.durable.monitor().status() : WriteMonitor.Status.NONE;
     }
 
 }

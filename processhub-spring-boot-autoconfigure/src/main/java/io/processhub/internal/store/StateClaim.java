@@ -10,15 +10,25 @@ import io.processhub.ChildKey;
  * that was stopped and started again from inheriting the old state
  * @param epoch the epoch of the claim, used for fencing
  * @param lineage the history that writes continue, or that begins if no state is found
+ * @param onlyStart whether the state of any other start is known to belong to a stopped
+ * child
  */
-public record StateClaim(ChildKey key, long startId, long epoch, Lineage lineage) {
+public record StateClaim(ChildKey key, long startId, long epoch, Lineage lineage, boolean onlyStart) {
+
+    public StateClaim(ChildKey key, long startId, long epoch, Lineage lineage) {
+        this(key, startId, epoch, lineage, false);
+    }
 
     public StateClaim(ChildKey key, long startId, long epoch) {
         this(key, startId, epoch, Lineage.UNKNOWN);
     }
 
     public StateClaim with(Lineage next) {
-        return new StateClaim(this.key, this.startId, this.epoch, next);
+        return new StateClaim(this.key, this.startId, this.epoch, next, this.onlyStart);
+    }
+
+    public StateClaim asOnlyStart() {
+        return new StateClaim(this.key, this.startId, this.epoch, this.lineage, true);
     }
 
 }

@@ -1,6 +1,8 @@
 package io.processhub.internal.store;
 
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.runtime.StoredState;
@@ -18,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param base the last write of the previous instance that these bytes include
  * @param discarded whether a merge has discarded changes and no member has reported it
  * yet
+ * @param older the last writes of some instances before the base, newest first
  */
 public record StateCopy(long startId, long epoch, long version, byte @Nullable [] bytes, Lineage lineage, Write last,
-        Write base, boolean discarded) {
+        Write base, boolean discarded, List<Write> older) {
+
+    private static final int MAX_OLDER = 8;
 
     private static final byte[] EMPTY = StateEnvelope.decode(null).encode();
 
@@ -48,7 +53,7 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
 
     public static StateCopy of(StoredState state, Lineage lineage) {
         return new StateCopy(state.startId(), state.epoch(), state.version(), state.bytes(), lineage, Write.NONE,
-                Write.NONE, false);
+                Write.NONE, false, List.of());
     }
 
     public StoredState state() {
@@ -81,7 +86,9 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
         return new StateCopy(this.startId, this.epoch, this.version,
                 (command instanceof StateCommand.Open) ? this.bytes : null, this.lineage, Write.NONE, Write.NONE,
                 before != null && (before.discarded && !this.discarded
-                        || command instanceof StateCommand.Open && replacedWithoutStop(before)));
+                        || command instanceof StateCommand.Open(StateClaim claim) && !claim.onlyStart()
+                                && !claim.lineage().resumed() && replacedWithoutStop(before)),
+                List.of());
     }
 
     /**
@@ -105,13 +112,15 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
         if (this.epoch > claim.epoch() || this.epoch == claim.epoch() && this.startId != claim.startId()) {
             return this;
         }
-        // Only a new start discards a state. A child that has already run meets another
-        // start ID if two clusters started it and then merged.
-        if (this.startId != claim.startId() && (!claim.lineage().resumed() || this.lineage.cluster() == 0)) {
+        // A child that has already run keeps the state of another start only if two sides
+        // or clusters may have started it and then merged.
+        boolean stopped = claim.onlyStart()
+                || claim.lineage().leased() && claim.lineage().cluster() == this.lineage.cluster();
+        if (this.startId != claim.startId() && (stopped || !claim.lineage().resumed() || this.lineage.cluster() == 0)) {
             return of(StoredState.opened(null, claim.startId(), claim.epoch()), claim.lineage());
         }
         StateCopy opened = new StateCopy(claim.startId(), claim.epoch(), this.version, this.bytes,
-                this.lineage.openedBy(claim.lineage()), this.last, this.base, false);
+                this.lineage.openedBy(claim.lineage()), this.last, this.base, false, this.older);
         return opened.equals(this) ? this : opened;
     }
 
@@ -128,7 +137,12 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
         Write change = StateEnvelope.haveSameState(this.bytes, written.bytes) ? this.last : written.last;
         return new StateCopy(written.startId, written.epoch, written.version, written.bytes,
                 (unknown || this.lineage.deletedAt() > written.lineage.deletedAt()) ? this.lineage : written.lineage,
-                change, change.includes(this.last) ? this.base : this.last, this.discarded);
+                change, change.includes(this.last) ? this.base : this.last, this.discarded,
+                change.includes(this.last) ? this.older
+                        : Stream.concat(Stream.of(this.base), this.older.stream())
+                            .filter((write) -> !write.equals(Write.NONE))
+                            .limit(MAX_OLDER)
+                            .toList());
     }
 
     /** Return whether this is the entry that an instance has opened. */
@@ -162,7 +176,8 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
                         kept.resumed(), kept.stoppedAt()),
                 winner.last, winner.base,
                 this.discarded || other.discarded || loser.hasContent() && !loser.lineage.predates(deletedAt)
-                        && !kept.followsStopOf(loser.lineage) && !winner.includes(loser));
+                        && !kept.followsStopOf(loser.lineage) && !winner.includes(loser),
+                winner.older);
     }
 
     /**
@@ -196,14 +211,18 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
     }
 
     private boolean includes(StateCopy other) {
+        // An instance's writes also include what it has loaded.
+        Write loaded = (other.lineage.opener() != 0) ? new Write(other.epoch, other.lineage.opener(), other.version)
+                : other.last;
         return this.lineage.sharesHistoryWith(other.lineage)
-                && (this.last.includes(other.last) || this.base.includes(other.last)
+                && (Stream.concat(Stream.of(this.last, this.base), this.older.stream())
+                    .anyMatch((write) -> write.includes(other.last) || write.includes(loaded))
                         || this.lineage.origin() != other.lineage.origin() && Arrays.equals(this.bytes, other.bytes));
     }
 
     private StateCopy withDiscarded(boolean value) {
         return (value == this.discarded) ? this : new StateCopy(this.startId, this.epoch, this.version, this.bytes,
-                this.lineage, this.last, this.base, value);
+                this.lineage, this.last, this.base, value, this.older);
     }
 
 }

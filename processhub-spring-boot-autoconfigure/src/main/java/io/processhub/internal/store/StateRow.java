@@ -71,8 +71,8 @@ public record StateRow(StateRows rows, ChildKey child, ChildKey key, boolean pla
                 (pointer.length > HEADER) ? Arrays.copyOfRange(pointer, HEADER, pointer.length) : null);
     }
 
-    private CompletableFuture<@Nullable StoredState> send(StateCommand command, Attachments attachments) {
-        return this.rows.send(new StateRows.Request(this.child, command, attachments, isPlain()));
+    private CompletableFuture<@Nullable StoredState> send(StateCommand command, Attachments attachments, long base) {
+        return this.rows.send(new StateRows.Request(this.child, command, attachments, isPlain(), base));
     }
 
     private boolean isPlain() {
@@ -94,14 +94,14 @@ public record StateRow(StateRows rows, ChildKey child, ChildKey key, boolean pla
     @Override
     public CompletionStage<StateCopy> open(StateClaim claim) {
         return send(new StateCommand.Open(new StateClaim(this.key, EntityKeys.START_ID, claim.epoch())),
-                Attachments.NONE)
+                Attachments.NONE, 0)
             .thenApply((after) -> StateCopy.of(fromRow(claim.startId(), this.rows.response(claim, after))));
     }
 
     @Override
     public CompletionStage<@Nullable StateCopy> check(StateClaim claim) {
-        return send(StateCommand.Forget.check(this.key), Attachments.NONE).thenApply((row) -> {
-            // The database loses nothing, so a missing or empty row has been deleted.
+        return this.rows.read(this.key).thenApply((row) -> {
+            // The database is the truth, so a missing or empty row counts as deleted.
             boolean deleted = row == null || !StateCopy.of(row).hasContent();
             StoredState response = this.rows.response(claim,
                     (row != null && row.epoch() >= claim.epoch()) ? row : null);
@@ -111,28 +111,37 @@ public record StateRow(StateRows rows, ChildKey child, ChildKey key, boolean pla
 
     @Override
     public CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes) {
-        return commit(claim, version, bytes, Attachments.NONE);
+        return commit(claim, version - 1, version, bytes, Attachments.NONE);
     }
 
-    /** Write a state together with other rows. */
-    public CompletionStage<Stamp> commit(StateClaim claim, long version, byte[] bytes, Attachments attachments) {
-        return send(new StateCommand.Save(this.key, toRow(claim.epoch(), version, bytes)), attachments)
+    /**
+     * Write a state together with other rows, provided that the row still has the base
+     * version or a later one.
+     */
+    public CompletionStage<Stamp> commit(StateClaim claim, long base, long version, byte[] bytes,
+            Attachments attachments) {
+        return send(new StateCommand.Save(this.key, toRow(claim.epoch(), version, bytes)), attachments, base)
             .thenApply((after) -> this.rows.response(claim, after))
             .thenApply((response) -> new Stamp(response.epoch(), response.version()));
     }
 
     @Override
     public CompletionStage<?> delete(ChildKey child, long epoch) {
-        return send(new StateCommand.Forget(this.key, epoch), Attachments.NONE);
+        return this.rows.removeIfEmpty(this.key, epoch);
     }
 
     /** Return the condition that this member has opened the row under an epoch. */
-    public Expected ownedUnder(long epoch) {
-        return this.rows.ownedUnder(epoch);
+    public Expected ownedUnder(long epoch, long base) {
+        return this.rows.ownedUnder(epoch, base);
     }
 
-    public Replace write(long epoch, long version, byte[] bytes) {
-        return this.rows.write(this.key, toRow(epoch, version, bytes), isPlain());
+    public Replace write(long epoch, long base, long version, byte[] bytes) {
+        return this.rows.write(this.key, toRow(epoch, version, bytes), isPlain(), base);
+    }
+
+    /** Record that the application's transaction has committed a write. */
+    public void committed(Replace write) {
+        this.rows.confirmed(this.key, StateRows.stateOf(write.entry()), true);
     }
 
     /** Look up an idempotency key under each of its possible IDs, without blocking. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.store.ConditionalEntityStore.Delete;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
@@ -40,6 +42,10 @@ public final class StateRows {
 
     private final InstantSource clock;
 
+    private final @Nullable RollbackDetector rollbacks;
+
+    private final StateQueue<Request, StoredState> stops = StateQueue.blocking(this::deleteStopped);
+
     private final StateQueue<Request, StoredState> queue;
 
     private final StateQueue<Lookup, Receipt> lookups = StateQueue.blocking(this::findKeys);
@@ -52,9 +58,10 @@ public final class StateRows {
      *
      * @param plain whether the alarm may be stored only in its column, so that the
      * content is plain JSON
+     * @param base the last version that the database has confirmed to the writer
      */
-    record Request(ChildKey child, StateCommand command, Attachments attachments,
-            boolean plain) implements StateQueue.Command {
+    record Request(ChildKey child, StateCommand command, Attachments attachments, boolean plain,
+            long base) implements StateQueue.Command {
 
         @Override
         public ChildKey key() {
@@ -76,10 +83,62 @@ public final class StateRows {
         this.entities = entities;
         this.database = database;
         this.clock = clock;
+        this.rollbacks = (database != null && entities instanceof ConditionalEntityStore store)
+                ? new RollbackDetector(store, database) : null;
         this.queue = StateQueue.blocking((batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
     }
 
-    EntityStore entities() {
+    /** Return the detector, which needs the table of keys. */
+    public @Nullable RollbackDetector rollbacks() {
+        return supportsTransactions() ? this.rollbacks : null;
+    }
+
+    /** Record that the database has committed a write or a new epoch. */
+    void confirmed(ChildKey row, @Nullable StoredState state, boolean written) {
+        if (state != null && isOpenedBy(state, this.writer) && rollbacks() instanceof RollbackDetector detector) {
+            detector.confirmed(row, state, written);
+        }
+    }
+
+    CompletableFuture<@Nullable StoredState> read(ChildKey row) {
+        return removeIfEmpty(row, -1);
+    }
+
+    /** Remove a row that holds nothing, unless it has been opened under a later epoch. */
+    public CompletableFuture<@Nullable StoredState> removeIfEmpty(ChildKey row, long epoch) {
+        return send(new Request(row, new StateCommand.Forget(row, epoch), Attachments.NONE, false, 0));
+    }
+
+    CompletableFuture<?> deleteStopped(ChildKey child, ChildKey row) {
+        return this.stops
+            .send(new Request(child, new StateCommand.Forget(row, Long.MAX_VALUE), Attachments.NONE, false, 0));
+    }
+
+    private Map<ChildKey, StoredState> deleteStopped(List<Request> batch) {
+        Map<ChildKey, ChildKey> children = batch.stream().collect(Collectors.toMap(Request::key, Request::child));
+        List<Commit> commits;
+        // The condition fails if another member has just deleted or opened one of the
+        // rows.
+        do {
+            commits = ((ConditionalEntityStore) this.entities).readVersions(children.keySet())
+                .entrySet()
+                .stream()
+                .map((row) -> removal(children.get(row.getKey()),
+                        new Delete(row.getKey(), new Expected(row.getValue().epoch(), 0, Long.MAX_VALUE))))
+                .toList();
+        }
+        while (!commits.isEmpty() && !Objects.requireNonNull(this.database).commit(commits));
+        return Map.of();
+    }
+
+    private Commit removal(@Nullable ChildKey stopped, Delete write) {
+        Receipt evidence = new Receipt(0, this.clock.millis(), null, null,
+                (stopped != null) ? Long.MAX_VALUE : write.expected().epoch());
+        return new Commit(stopped, write,
+                new Attachments(Map.of(RollbackDetector.REMOVAL, evidence), List.of(), stopped != null));
+    }
+
+    public EntityStore entities() {
         return this.entities;
     }
 
@@ -150,17 +209,24 @@ public final class StateRows {
         return new Entry(state.epoch(), state.version(), content, StateEnvelope.alarmOf(state.bytes()));
     }
 
-    Expected ownedUnder(long epoch) {
-        long first = (long) this.writer << 32;
-        return new Expected(epoch, first, first + 0xFFFFFFFFL);
+    Expected ownedUnder(long epoch, long base) {
+        return new Expected(epoch, lowestVersion(this.writer, base), ((long) this.writer << 32) + 0xFFFFFFFFL);
+    }
+
+    /**
+     * Return the version that a row must have reached. A lower one shows that the
+     * database has lost a commit on which the write builds.
+     */
+    public static long lowestVersion(int writer, long base) {
+        return Math.max(base, (long) writer << 32);
     }
 
     /**
      * Return the write that checks the rule of {@link #applyToEntity}: the same epoch,
      * this writer, and a lower version.
      */
-    Replace write(ChildKey row, StoredState state, boolean plain) {
-        return new Replace(row, new Expected(state.epoch(), (long) this.writer << 32, state.version() - 1),
+    Replace write(ChildKey row, StoredState state, boolean plain, long base) {
+        return new Replace(row, new Expected(state.epoch(), lowestVersion(this.writer, base), state.version() - 1),
                 entryOf(state, plain), supportsTransactions() ? this.clock.millis() : 0);
     }
 
@@ -171,6 +237,8 @@ public final class StateRows {
             // Another member may already have stored keys in tables that this one has not
             // seen.
             this.database.checkInstalled();
+            Optional.ofNullable(rollbacks())
+                .ifPresent((detector) -> detector.beforeOpening(epochsToOpen(batch).keySet()));
         }
         Map<ChildKey, StoredState> results = Collections.synchronizedMap(new HashMap<>());
         Map<ChildKey, Request> remaining = new HashMap<>();
@@ -178,7 +246,8 @@ public final class StateRows {
         BiFunction<ChildKey, @Nullable Entry, @Nullable Entry> change = (key, entry) -> {
             Request request = Objects.requireNonNull(remaining.get(key));
             StoredState before = stateOf(entry);
-            StoredState after = applyToEntity(request.command(), before, this.writer);
+            StoredState after = (before != null && before.version() < request.base()) ? before
+                    : applyToEntity(request.command(), before, this.writer);
             results.compute(key, (_, _) -> after);
             if (after == null || after == before) {
                 return (after == null) ? null : entry;
@@ -202,6 +271,14 @@ public final class StateRows {
         if (!remaining.isEmpty()) {
             this.entities.update(remaining.keySet(), change);
         }
+        for (Request request : batch) {
+            StoredState row = results.get(request.key());
+            boolean written = row != null && request.command() instanceof StateCommand.Save save
+                    && row.epoch() == save.state().epoch() && row.version() == save.state().version();
+            if (written || request.command() instanceof StateCommand.Open) {
+                confirmed(request.key(), row, written);
+            }
+        }
         return results;
     }
 
@@ -224,7 +301,7 @@ public final class StateRows {
         List<Commit> commits = new ArrayList<>();
         for (Request request : saves) {
             StoredState state = ((StateCommand.Save) request.command()).state();
-            writes.add(write(request.key(), state, request.plain()));
+            writes.add(write(request.key(), state, request.plain(), request.base()));
             commits.add(new Commit(request.child(), writes.getLast(), request.attachments()));
             results.put(request.key(), state);
         }
@@ -256,7 +333,7 @@ public final class StateRows {
      * @return the rows whose commands have to be repeated, which is safe because commands
      * are idempotent
      */
-    private static Set<ChildKey> changeOptimistically(ConditionalEntityStore store, Set<ChildKey> keys,
+    private Set<ChildKey> changeOptimistically(ConditionalEntityStore store, Set<ChildKey> keys,
             BiFunction<ChildKey, @Nullable Entry, @Nullable Entry> change) {
         List<Write> writes = new ArrayList<>();
         Map<ChildKey, Entry> stored = store.read(keys);
@@ -265,6 +342,17 @@ public final class StateRows {
             Entry after = change.apply(key, before);
             if (after != before) {
                 writes.add(Write.between(key, before, after));
+            }
+        }
+        List<Delete> deletes = writes.stream().filter(Delete.class::isInstance).map(Delete.class::cast).toList();
+        if (!deletes.isEmpty() && rollbacks() instanceof RollbackDetector detector) {
+            detector.forget(deletes.stream().map(Delete::key).collect(Collectors.toSet()));
+            // Other members may be looking for a row that has been written. If its
+            // condition fails, the row stays until the next sweep.
+            List<Delete> written = deletes.stream().filter((row) -> (int) row.expected().minVersion() != 0).toList();
+            if (writes.removeAll(written)) {
+                Objects.requireNonNull(this.database)
+                    .commit(written.stream().map((row) -> removal(null, row)).toList());
             }
         }
         Set<ChildKey> applied = store.write(writes);

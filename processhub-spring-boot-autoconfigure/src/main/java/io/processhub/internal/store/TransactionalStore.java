@@ -59,6 +59,20 @@ public interface TransactionalStore {
      */
     boolean purgeExpired();
 
+    /**
+     * Include a transaction's connection in {@link #abortDeadTransactions} until the
+     * result is run.
+     * @param joined whether the hub has joined that transaction, which must therefore be
+     * on the primary server
+     */
+    Runnable watch(Connection connection, boolean joined);
+
+    /**
+     * End the waits on dead connections, and return whether another server has taken over
+     * since the last call.
+     */
+    boolean abortDeadTransactions();
+
     MessageStore messages();
 
     EntityCatalog catalog();

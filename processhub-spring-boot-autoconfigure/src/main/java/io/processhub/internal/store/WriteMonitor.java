@@ -3,6 +3,7 @@ package io.processhub.internal.store;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -29,6 +30,8 @@ public final class WriteMonitor {
     private @Nullable Incident lastFailed;
 
     private @Nullable Incident lastSlow;
+
+    private @Nullable Long lastLoss;
 
     private record Incident(long at, String description) {
     }
@@ -101,6 +104,11 @@ public final class WriteMonitor {
         }
     }
 
+    /** Record that the database has lost confirmed writes. */
+    public synchronized void lostCommits() {
+        this.lastLoss = this.nanoTime.getAsLong();
+    }
+
     public synchronized Status status() {
         long now = this.nanoTime.getAsLong();
         Duration pending = Duration
@@ -109,6 +117,11 @@ public final class WriteMonitor {
         if (problem == null) {
             problem = (pending.toNanos() > SLOW) ? "A write has not completed for " + pending.toSeconds() + " s."
                     : describe(this.lastSlow, now);
+        }
+        if (this.lastLoss != null && now - this.lastLoss < TimeUnit.HOURS.toNanos(1)) {
+            problem = ("The database lost confirmed commits " + TimeUnit.NANOSECONDS.toSeconds(now - this.lastLoss)
+                    + " s ago. " + Objects.toString(problem, ""))
+                .strip();
         }
         return new Status(this.succeeded, this.failed, pending, problem);
     }

@@ -5,6 +5,7 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,6 +55,8 @@ final class TransactionConnection implements TransactionSynchronization {
 
     private final @Nullable JpaSession jpa;
 
+    private final List<Runnable> watches = new ArrayList<>(1);
+
     private boolean resolved;
 
     private boolean released;
@@ -93,6 +96,20 @@ final class TransactionConnection implements TransactionSynchronization {
             return true;
         }
         return join() != null;
+    }
+
+    /**
+     * Only watch the connection for a failover, if it has been fetched. Nothing is sent
+     * on it.
+     */
+    void watch() {
+        this.resolved = true;
+        TransactionSynchronizationManager.registerSynchronization(this);
+        if (this.jpa == null || !this.jpa.isUnconnected()) {
+            this.holders.stream()
+                .filter((holder) -> !mayBeLazy(holder))
+                .forEach((holder) -> this.watches.add(this.database.watch(holder.getConnection(), false)));
+        }
     }
 
     private static boolean mayBeLazy(ConnectionHolder holder) {
@@ -152,6 +169,7 @@ final class TransactionConnection implements TransactionSynchronization {
         for (ConnectionHolder holder : this.holders) {
             SharedTransaction joined = this.database.join(holder.getConnection());
             if (joined != null) {
+                this.watches.add(this.database.watch(holder.getConnection(), true));
                 joined.limitIdleTime(Duration.ofMillis(holder.hasTimeout() ? holder.getTimeToLiveInMillis() : 0));
                 return joined;
             }
@@ -207,6 +225,7 @@ final class TransactionConnection implements TransactionSynchronization {
         if (this.shared != null && !this.released) {
             this.exceededTimeout = this.shared.release();
         }
+        this.watches.forEach(Runnable::run);
         this.released = true;
     }
 

@@ -42,6 +42,12 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
 
     private static final Duration MIN_STALL = Duration.ofSeconds(3);
 
+    /**
+     * A transaction that has not begun after a pool's default timeout waits on a dead
+     * connection, even if others progress.
+     */
+    private static final Duration MAX_BEGIN = Duration.ofSeconds(30);
+
     private static final Executor TIMER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final Supplier<Optional<ConnectionReserve>> reserve;
@@ -125,8 +131,9 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
         private synchronized void check() {
             long now = System.nanoTime();
             this.waiting.forEach((thread, since) -> {
-                if (Math.min(now - since, now - this.lastBegin) > TransactionManagerObserver.this.maxStall.get()
-                    .toNanos() && thread.getState() != Thread.State.RUNNABLE && this.interrupted.add(thread)) {
+                if (Math.min(now - since, Math.max(now - this.lastBegin,
+                        now - since - MAX_BEGIN.toNanos())) > TransactionManagerObserver.this.maxStall.get().toNanos()
+                        && thread.getState() != Thread.State.RUNNABLE && this.interrupted.add(thread)) {
                     thread.interrupt();
                 }
             });

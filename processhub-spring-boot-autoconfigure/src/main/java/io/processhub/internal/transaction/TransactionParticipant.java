@@ -94,6 +94,10 @@ public final class TransactionParticipant implements TransactionSynchronization 
         if (unit.isFenced() || participant.readOnly) {
             participant.vetoOnFailure(participant::connect);
         }
+        if (participant.connection == null && unit.child().database() instanceof TransactionalStore database) {
+            participant
+                .vetoOnFailure(() -> new TransactionConnection(database, participant.resources, execution).watch());
+        }
         TransactionSynchronizationManager.registerSynchronization(participant);
         INNERMOST.set(participant);
     }

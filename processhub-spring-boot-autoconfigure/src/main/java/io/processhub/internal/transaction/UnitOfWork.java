@@ -362,7 +362,7 @@ public class UnitOfWork {
             adoption = null;
         }
         if (adoption == null) {
-            String problem = "this instance has been replaced, or its message has been canceled";
+            String problem = "this instance has been replaced, its message has been canceled, or the database has lost an earlier commit";
             Optional.ofNullable(stored).ifPresent((state) -> state.abandon(problem));
             throw new ChildStateException(this.child.key(), "the transaction was rolled back, because " + problem,
                     null);

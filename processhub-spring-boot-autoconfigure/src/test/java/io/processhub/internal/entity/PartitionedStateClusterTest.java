@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.services.CoreService;
@@ -147,7 +148,7 @@ class PartitionedStateClusterTest {
         this.cluster.heal();
         await().until(() -> this.cluster.hub().quorum().held());
         assertThat(withBalance(0, 100).size()).isEqualTo(this.ids.size());
-        assertThat(this.losses).noneMatch((loss) -> loss.key() != null);
+        assertThat(this.losses).isEmpty();
     }
 
     @Test
@@ -189,6 +190,9 @@ class PartitionedStateClusterTest {
     @ExtendWith(OutputCaptureExtension.class)
     void lossOfEveryCopyIsReportedAndRunningChildrenRestoreTheirOwn(CapturedOutput log) {
         start("ordinary");
+        IntStream.range(0, 40).forEach((i) -> till(0, "memory-" + i).add(1));
+        Tills.probe.advance(Duration.ofMinutes(11));
+        await().until(() -> this.cluster.hub().children().size() == 40);
         List<String> local = this.ids.stream().filter(member(0)::runs).toList();
         this.cluster.split(member(0));
         List<String> empty = withBalance(0, 0);

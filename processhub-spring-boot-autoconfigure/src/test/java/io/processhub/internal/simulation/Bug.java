@@ -55,12 +55,18 @@ enum Bug {
      * When partitions merge, the newer record keeps its spec even if the other record has
      * a later spec revision.
      */
-    LATER_SPEC_LOST(RunKind.CHANGES);
+    LATER_SPEC_LOST(RunKind.CHANGES),
+
+    /**
+     * The table of children accepts any record with a later epoch, also that of a second
+     * start.
+     */
+    SECOND_START_STORED(RunKind.DURABLE);
 
     /** The kind of simulation run that exposes a bug quickly. */
     enum RunKind {
 
-        ORDINARY, MANY_STOPS, REPLICAS, DIFFERING_SETTINGS, CHANGES
+        ORDINARY, MANY_STOPS, REPLICAS, DIFFERING_SETTINGS, CHANGES, DURABLE
 
     }
 

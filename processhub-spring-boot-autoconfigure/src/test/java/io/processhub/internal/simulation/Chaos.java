@@ -47,7 +47,25 @@ final class Chaos {
             case REPLICAS -> replicating(seed, bug, new Divergence(), STANDBY_EVERYWHERE);
             case DIFFERING_SETTINGS -> withDifferentSettings(seed, bug, new Divergence());
             case CHANGES -> changing(seed, bug, new Divergence());
+            case DURABLE -> durable(seed, bug, new Divergence());
         };
+    }
+
+    /** Run with durable children that are often stopped, paused or fail to start. */
+    static int durable(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
+        return run(seed, bug, tolerance, (run) -> {
+            SimChildTable table = run.simulation().useChildTable();
+            if (seed % 4 == 0) {
+                run.simulation().client().awaitBuilt();
+                run.simulation().setup().failStarts();
+            }
+            if (seed % 4 == 1) {
+                run.withPauses();
+            }
+            run.withStops();
+            run.play();
+            table.audit();
+        });
     }
 
     /** Run with frequent pauses, resumes and updates of children. */

@@ -37,7 +37,8 @@ class EntitySimulationTest {
             Mutant.STATE_NOT_RESTORED, "was lost", Mutant.STATE_NOT_EXPORTED, "passivated without its state",
             Mutant.GRANT_RETAINED, "retains an entity in GrantTable", Mutant.ENDED_ENTITY_RETAINED,
             "retains an entity in LocalChildren", Mutant.REPLY_NOT_HELD, "a reply of", Mutant.RECEIPT_NOT_FOUND,
-            "took effect twice", Mutant.NEXT_ALARM_CLEARED, "has not fired", Mutant.ALARM_NOT_INDEXED, "has not fired");
+            "took effect twice", Mutant.NEXT_ALARM_CLEARED, "has not fired", Mutant.ALARM_NOT_INDEXED, "has not fired",
+            Mutant.BUILDS_ON_LOST_COMMIT, "state and SQL disagree");
 
     private static final Map<Mutant, String> TRANSACTION_SYMPTOMS = Map.of(Mutant.FAILED_CALL_COMMITS,
             "rolled-back change", Mutant.ROLLBACK_KEEPS_STATE, "rolled-back change", Mutant.SAVEPOINT_IGNORED,

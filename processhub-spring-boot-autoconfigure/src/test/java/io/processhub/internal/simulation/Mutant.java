@@ -164,6 +164,9 @@ enum Mutant {
     /** Commit: an independent transaction commits the changes of the enclosing one. */
     INNER_COMMITS_OUTER(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "wouldCommitOuterChanges"),
 
+    /** Restore: a write builds on commits that the database has lost. */
+    BUILDS_ON_LOST_COMMIT(RunKind.TRANSACTIONS, "StateRows", Change.NO, "lowestVersion"),
+
     /** Commit: the idempotency key is left out. */
     KEY_NOT_COMMITTED(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "keyToStore"),
 

@@ -182,9 +182,15 @@ final class SimChildren {
             .open(new StateClaim(child.key(), child.startId(), child.epoch(),
                     new Lineage(this.scheduler.now().toEpochMilli(), 0, this.node.name().hashCode(), 1,
                             this.simulation.setup().isQuorate())
-                        .startedAs(child.isResumed(), child.stoppedAt())));
+                        .startedAs(child.isResumed(), child.stoppedAt()),
+                    this.simulation.childTable() != null));
         child.writeWith(writer);
-        if (writer.reportedLoss() && !child.isResumed() && this.simulation.exemptions().isExempt(child.key())) {
+        boolean oneStart = this.simulation.setup().isQuorate() || this.simulation.childTable() != null;
+        if (oneStart && writer.inherited()) {
+            throw new AssertionError(child + " has inherited the state of another start");
+        }
+        if (!oneStart && writer.reportedLoss() && !child.isResumed()
+                && this.simulation.exemptions().isExempt(child.key())) {
             // While a record is lost, a repeated start request counts as a new start.
             this.simulation.stateCheck().replacedBy(child);
         }
@@ -259,11 +265,12 @@ final class SimChildren {
     boolean save(SimChild child, long count) {
         SimStates states = this.node.side().states();
         SimStates.Writer writer = child.writer();
-        if (!this.node.isAlive() || writer == null) {
+        if (!this.node.isAlive() || writer == null
+                || this.simulation.childTable() instanceof SimChildTable table && table.hasEnded(child)) {
             return false;
         }
         boolean saved = states.save(writer, count, this.scheduler.now());
-        if (!saved && states.wonMerge(writer, count)) {
+        if (!saved && !this.simulation.setup().isQuorate() && states.wonMerge(writer, count)) {
             this.simulation.stateCheck().acknowledged(child, this.node.side());
         }
         return saved;

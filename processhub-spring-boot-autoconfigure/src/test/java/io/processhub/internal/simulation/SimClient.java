@@ -65,9 +65,6 @@ final class SimClient {
     /** The last acknowledged pause or resume of each child. */
     private final Map<ChildKey, Pause> pauses = new HashMap<>();
 
-    /** Children that were last resumed on a side that had never seen a pause. */
-    private final Set<ChildKey> resumedWithoutPause = new HashSet<>();
-
     private @Nullable UpdateResult lastPause;
 
     private int lastChange;
@@ -79,6 +76,8 @@ final class SimClient {
      * children.
      */
     private final boolean quorate;
+
+    private boolean oneStart;
 
     private long requests;
 
@@ -93,6 +92,12 @@ final class SimClient {
 
     SimClient(boolean quorate) {
         this.quorate = quorate;
+        this.oneStart = quorate;
+    }
+
+    /** Expect what a shared table of children guarantees under every strategy. */
+    void expectOneStart() {
+        this.oneStart = true;
     }
 
     void awaitBuilt() {
@@ -141,9 +146,9 @@ final class SimClient {
         this.disputed.addAll(this.split ? keys : List.of());
         this.starting.values().forEach((overlapped) -> overlapped.addAll(keys));
         this.stopping.put(++this.requests, new HashSet<>(keys));
-        Set<ChildKey> free = new HashSet<>(this.split && !this.quorate ? List.of() : keys);
+        Set<ChildKey> free = new HashSet<>(this.split && !this.oneStart ? List.of() : keys);
         this.pendingStarts.values().forEach(free::removeAll);
-        free.removeIf((key) -> !this.quorate && hasCompetingStarts(node.side(), key));
+        free.removeIf((key) -> !this.oneStart && hasCompetingStarts(node.side(), key));
         this.uncontestedStops.put(this.requests, free);
         node.signal(new CoordinatorInput.Stop(this.requests, keys, Duration.ofSeconds(10)));
     }
@@ -192,12 +197,6 @@ final class SimClient {
         Set<ChildKey> free = new TreeSet<>(keys);
         this.pausing.values().forEach((pending) -> pending.keys().forEach(free::remove));
         free.forEach(this.pauses::remove);
-        this.resumedWithoutPause.removeAll(free);
-        if (this.split && !paused) {
-            free.stream()
-                .filter((key) -> node.view().find(key).filter((row) -> row.pauseRevision() > 0).isEmpty())
-                .forEach(this.resumedWithoutPause::add);
-        }
         this.lastPause = null;
         var request = new CoordinatorInput.SetPaused(++this.requests, List.copyOf(free), paused,
                 Duration.ofSeconds(10));
@@ -232,8 +231,7 @@ final class SimClient {
             if (pause == null) {
                 this.changes.put(key, new Change(row.startId(), number(row)));
             }
-            else if (row.pauseRevision() > 0 && !this.resumedWithoutPause.contains(key)) {
-                // A resume has no effect on a side that has never seen a pause.
+            else {
                 this.pauses.put(key, new Pause(row.startId(), pause.paused()));
             }
         });
@@ -284,7 +282,7 @@ final class SimClient {
 
     /** A child whose bean cannot be created is removed, which acts like a stop. */
     void removed(ChildKey key) {
-        if (this.awaiting && this.split && !this.quorate) {
+        if (this.awaiting && this.split && !this.oneStart) {
             this.expectedRunning.remove(key);
             this.disputed.add(key);
             this.starting.values().forEach((overlapped) -> overlapped.add(key));
@@ -310,7 +308,7 @@ final class SimClient {
         if (!split) {
             this.disputed.clear();
         }
-        else if (!this.quorate) {
+        else if (!this.oneStart) {
             this.uncontestedStops.values().forEach(Set::clear);
         }
     }

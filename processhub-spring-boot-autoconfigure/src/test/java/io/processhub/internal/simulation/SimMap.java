@@ -88,19 +88,21 @@ final class SimMap {
 
     /** Execute a command as soon as the owner of its partition is reachable. */
     void apply(RegistryCommand command, Consumer<@Nullable ChildRecord> answer) {
-        apply(null, command, answer);
+        apply(null, command, answer, () -> {
+        });
     }
 
     /**
      * Execute a command. A command that is waiting for the partition owner is dropped if
      * its caller dies.
      */
-    void apply(@Nullable SimNode caller, RegistryCommand command, Consumer<@Nullable ChildRecord> answer) {
+    void apply(@Nullable SimNode caller, RegistryCommand command, Consumer<@Nullable ChildRecord> answer,
+            Runnable rejected) {
         Partition partition = partition(command.key());
         if (partition.holders.isEmpty() || !isReachable(partition.holders.getFirst())) {
             partition.waiting.add(() -> {
                 if (caller == null || caller.isAlive()) {
-                    apply(caller, command, answer);
+                    apply(caller, command, answer, rejected);
                 }
             });
             return;
@@ -108,6 +110,11 @@ final class SimMap {
         ChildRecord current = partition.rows.get(command.key());
         ChildRecord next = tamper(command, current, tamper(command, current).apply(current));
         this.simulation.trace(command.key(), "map", command + " -> " + next);
+        if (this.simulation.childTable() instanceof SimChildTable table && !table.save(command, current, next)) {
+            this.simulation.trace(command.key(), "table", "rejects it");
+            rejected.run();
+            return;
+        }
         if (next == null) {
             partition.rows.remove(command.key());
         }

@@ -3,7 +3,11 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 
+import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -39,6 +43,7 @@ final class SimMapCalls {
         }
         int count = call.commands().size();
         List<@Nullable ChildRecord> rows = new ArrayList<>();
+        Map<ChildKey, String> rejected = new TreeMap<>();
         int[] open = { count };
         boolean lost = this.simulation.network().losesResponse();
         for (int i = 0; i < count; i++) {
@@ -51,12 +56,18 @@ final class SimMapCalls {
                 if (late && !this.node.isAlive()) {
                     return;
                 }
-                this.node.side().map().apply(this.node, command, (row) -> {
+                Consumer<@Nullable ChildRecord> respond = (row) -> {
                     rows.set(index, row);
                     if (--open[0] == 0 && !lost) {
                         this.scheduler.after(this.scheduler.millis(0, 10).plus(this.simulation.setup().mapDelay()),
-                                () -> this.node.signal(new CoordinatorInput.MapResponse(call.call(), rows)));
+                                () -> this.node
+                                    .signal(rejected.isEmpty() ? new CoordinatorInput.MapResponse(call.call(), rows)
+                                            : new CoordinatorInput.MapRejected(call.call(), rows, rejected)));
                     }
+                };
+                this.node.side().map().apply(this.node, command, respond, () -> {
+                    rejected.put(command.key(), "newer row");
+                    respond.accept(null);
                 });
             });
         }

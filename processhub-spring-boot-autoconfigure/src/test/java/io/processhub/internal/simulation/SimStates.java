@@ -46,15 +46,22 @@ final class SimStates {
 
         private boolean fenced;
 
+        private final boolean inherited;
+
         /** Whether the response to the opening reported a loss. */
         private final boolean reportedLoss;
 
-        private Writer(StateClaim claim, StateCopy opened) {
+        private Writer(StateClaim claim, StateCopy opened, boolean otherStart) {
+            this.inherited = otherStart && opened.startId() == claim.startId() && opened.hasContent();
             this.claim = claim.with(opened.lineage());
             this.value = (opened.startId() == claim.startId()) ? Value.of(opened) : Value.EMPTY;
             this.version = opened.version();
             this.reportedLoss = opened.discarded();
             this.fenced = opened.epoch() != claim.epoch() || opened.startId() != claim.startId();
+        }
+
+        boolean inherited() {
+            return this.inherited;
         }
 
         boolean reportedLoss() {
@@ -89,7 +96,8 @@ final class SimStates {
     Writer open(StateClaim claim) {
         StateCommand open = new StateCommand.Open(claim);
         StateCopy before = this.entries.get(claim.key());
-        return new Writer(claim, apply(open).responseTo(open, before));
+        return new Writer(claim, apply(open).responseTo(open, before),
+                before != null && before.startId() != claim.startId());
     }
 
     /** Return the stored counter without opening the entry. */
@@ -155,6 +163,11 @@ final class SimStates {
             if (bug == null && !merged.discarded() && !complete) {
                 throw new AssertionError(
                         "a merge discarded writes of " + key + " silently: " + mine + " and " + theirs);
+            }
+            if (bug == null && merged.discarded() && !mine.discarded() && !theirs.discarded() && includes(merged, mine)
+                    && includes(merged, theirs)) {
+                throw new AssertionError(
+                        "a merge reported a loss of " + key + " that did not happen: " + mine + " and " + theirs);
             }
             return merged;
         }));

@@ -46,6 +46,8 @@ final class Simulation {
 
     private long moves;
 
+    private @Nullable SimChildTable childTable;
+
     private final StateContinuityCheck stateCheck = new StateContinuityCheck();
 
     private final SimArbiter arbiter;
@@ -80,6 +82,17 @@ final class Simulation {
         this.network = new SimNetwork(this.scheduler, this.sides::node, bug);
         this.invariants = new Invariants(this, this.scheduler, this.setup);
         this.settling = new Settling(this, this.scheduler, this.setup);
+    }
+
+    /** Make the children durable. */
+    SimChildTable useChildTable() {
+        this.childTable = new SimChildTable(this);
+        this.client.expectOneStart();
+        return this.childTable;
+    }
+
+    @Nullable SimChildTable childTable() {
+        return this.childTable;
     }
 
     SimSettings setup() {

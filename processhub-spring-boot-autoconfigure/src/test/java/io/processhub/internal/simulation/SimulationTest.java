@@ -21,6 +21,14 @@ class SimulationTest {
     }
 
     @Test
+    void durableChildHasOneStartAndNoStopIsUndone() {
+        assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.durable(seed, null, new Divergence()))
+                + Seeds.sum(SEEDS / 20, (seed) -> Chaos.durable(seed, null, new MajorityQuorum(1, true))))
+            .as("completed client calls")
+            .isPositive();
+    }
+
+    @Test
     void movedChildContinuesFromHandedOverState() {
         assertThat(Seeds.sum(SEEDS / 5, Chaos::handover)).as("children that continued after a handover")
             .isGreaterThan(Seeds.count(SEEDS / 5));

@@ -41,7 +41,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Runs calls and messages through the real {@link CallTransaction}, {@link StateJournal}
  * and fencing rule. Instances are replaced while they keep running, methods fail at any
- * point, and commits fail, arrive late or lose their responses.
+ * point, and commits fail, arrive late or lose their responses. In every other run, the
+ * database also goes back to a backup.
  * <p>
  * A state is a list of unique entries. Request {@code 7} adds {@code r7} and sends
  * {@code m7}, whose compensation is {@code c7}. An entry with a {@code +} also has an SQL
@@ -77,10 +78,18 @@ final class TransactionRun {
 
     private int sequence;
 
+    private @Nullable Runnable restore;
+
+    private int restoresLeft;
+
+    /** Increases with each restore. */
+    private int timeline;
+
     private StoredState row = new StoredState(0, 0, 0, null);
 
     private TransactionRun(long seed) {
         this.scheduler = new Scheduler(seed);
+        this.restoresLeft = (seed % 2 == 0) ? 3 : 0;
     }
 
     static void play(long seed) {
@@ -104,7 +113,40 @@ final class TransactionRun {
             .toList();
     }
 
+    /**
+     * Return the action that loses all later commits, and the replies that reported them.
+     */
+    private Runnable backUp() {
+        StoredState state = this.row;
+        List<Runnable> tables = List.of(backUp(this.keys), backUp(this.messages), backUp(this.replies));
+        Set<Instant> set = Set.copyOf(this.alarms);
+        int sql = this.sqlRows.size();
+        return () -> {
+            this.row = state;
+            tables.forEach(Runnable::run);
+            this.alarms.retainAll(set);
+            this.sqlRows.subList(sql, this.sqlRows.size()).clear();
+            this.timeline++;
+        };
+    }
+
+    private static <K, V> Runnable backUp(Map<K, V> table) {
+        Map<K, V> copy = new LinkedHashMap<>(table);
+        return () -> {
+            table.clear();
+            table.putAll(copy);
+        };
+    }
+
     private void step() {
+        if (this.restore == null && this.restoresLeft > 0 && this.scheduler.chance(0.02)) {
+            this.restoresLeft--;
+            this.restore = backUp();
+        }
+        else if (this.restore != null && this.scheduler.chance(0.05)) {
+            this.restore.run();
+            this.restore = null;
+        }
         if (this.instances.isEmpty() || this.scheduler.chance(0.02)) {
             this.instances.add(new Instance());
         }
@@ -186,7 +228,11 @@ final class TransactionRun {
 
         private final TransactionRun run = TransactionRun.this;
 
-        private final long epoch = this.run.row.epoch() + 1;
+        private final long epoch = ++this.run.sequence;
+
+        private final int timeline = this.run.timeline;
+
+        private long confirmed;
 
         private final int writer = any(3);
 
@@ -201,6 +247,7 @@ final class TransactionRun {
             this.run.row = Objects.requireNonNull(StateRows
                 .applyToEntity(new StateCommand.Open(new StateClaim(KEY, 0, this.epoch)), this.run.row, this.writer));
             this.version = this.run.row.version();
+            this.confirmed = this.version;
             this.journal = new StateJournal(this.run.row.bytes(), Duration.ofDays(1));
         }
 
@@ -217,7 +264,8 @@ final class TransactionRun {
 
         private boolean store(long attempt, byte @Nullable [] content, Attachments attachments, List<String> sql) {
             StoredState next = new StoredState(0, this.epoch, attempt, content);
-            if (StateRows.applyToEntity(new StateCommand.Save(KEY, next), this.run.row, this.writer) != next
+            if (this.run.row.version() < StateRows.lowestVersion(this.writer, this.confirmed)
+                    || StateRows.applyToEntity(new StateCommand.Save(KEY, next), this.run.row, this.writer) != next
                     || !apply(attachments.messages())) {
                 return false;
             }
@@ -238,10 +286,16 @@ final class TransactionRun {
             long attempt = ++this.version;
             int fault = any(20);
             if (fault == 0) {
-                this.run.scheduler.after(this.run.scheduler.millis(0, 300),
-                        () -> store(attempt, content, attachments, sql));
+                this.run.scheduler.after(this.run.scheduler.millis(0, 300), () -> {
+                    // A restore ends the connections.
+                    if (this.timeline == this.run.timeline) {
+                        store(attempt, content, attachments, sql);
+                    }
+                });
             }
-            return fault > 1 && store(attempt, content, attachments, sql) && fault > 2;
+            boolean acknowledged = fault > 1 && store(attempt, content, attachments, sql) && fault > 2;
+            this.confirmed = acknowledged ? attempt : this.confirmed;
+            return acknowledged;
         }
 
         boolean flush() {
@@ -271,7 +325,11 @@ final class TransactionRun {
             }
             if (!reply.equals("failed")) {
                 this.waiting.add(() -> {
-                    this.run.replies.put(number, reply);
+                    // Until its member notices a restore, an instance can repeat a lost
+                    // reply.
+                    if (this.timeline == this.run.timeline) {
+                        this.run.replies.put(number, reply);
+                    }
                     audit();
                 });
             }

@@ -102,7 +102,7 @@ class EntityFencingTest {
         StateRows rows = new StateRows(new JdbcEntityStore(database, tables, "hub", TestApplications.LONG), null,
                 new WriteMonitor(System::nanoTime), InstantSource.system());
         Function<Stream<StateCommand>, Map<ChildKey, StoredState>> execute = (commands) -> rows
-            .update(commands.map((command) -> new StateRows.Request(command.key(), command, Attachments.NONE, false))
+            .update(commands.map((command) -> new StateRows.Request(command.key(), command, Attachments.NONE, false, 0))
                 .toList());
         List<ChildKey> keys = IntStream.range(0, 100).mapToObj((i) -> EntityKeys.of("wallet", "w" + i)).toList();
         List<ChildKey> fenced = List.of(keys.get(7), keys.get(70));

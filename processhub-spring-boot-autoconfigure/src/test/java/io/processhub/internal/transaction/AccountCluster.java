@@ -2,14 +2,17 @@ package io.processhub.internal.transaction;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.StateLostEvent;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
@@ -17,6 +20,7 @@ import io.processhub.test.TestClock;
 import io.processhub.test.TestMember;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -43,6 +47,18 @@ public final class AccountCluster implements AutoCloseable {
             .start(2);
         jdbc().execute(
                 "create table if not exists ledger (child varchar(100), amount bigint, primary key (child, amount))");
+    }
+
+    /** Collect the loss reports of the current members. */
+    public Queue<StateLostEvent> recordLosses() {
+        Queue<StateLostEvent> losses = new ConcurrentLinkedQueue<>();
+        this.kit.members().forEach((member) -> member.context().addApplicationListener((event) -> {
+            if (event instanceof PayloadApplicationEvent<?> published
+                    && published.getPayload() instanceof StateLostEvent loss) {
+                losses.add(loss);
+            }
+        }));
+        return losses;
     }
 
     public static String h2() {

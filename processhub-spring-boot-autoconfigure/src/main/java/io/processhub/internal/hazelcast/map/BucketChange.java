@@ -20,6 +20,8 @@ final class BucketChange {
 
     private final List<ChildRecord> written = new ArrayList<>(1);
 
+    private final Map<ChildKey, ChildRecord> replaced = new HashMap<>(0);
+
     private final List<ChildRecord> deleted = new ArrayList<>(0);
 
     /**
@@ -45,11 +47,17 @@ final class BucketChange {
         }
         else if (DurableRecords.mustPersist(stored, after)) {
             this.written.add(after);
+            this.replaced.compute(after.key(), (_, _) -> stored);
         }
     }
 
     boolean isEmpty() {
         return this.written.isEmpty() && this.deleted.isEmpty();
+    }
+
+    /** Return the previous versions of the written records. */
+    Map<ChildKey, ChildRecord> replaced() {
+        return this.replaced;
     }
 
     List<ChildRecord> written() {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,7 +54,11 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
     /** Distinguishes this member from another one that holds the same epoch. */
     private final int opener = new SecureRandom().nextInt(1, Integer.MAX_VALUE);
 
-    private final Set<Integer> lostPartitions = ConcurrentHashMap.newKeySet();
+    /**
+     * The lost partitions, with the ID that this node had then. A node that merges into
+     * the rest of the cluster gets a new ID, and finds the entries there.
+     */
+    private final Map<Integer, UUID> lostPartitions = new ConcurrentHashMap<>();
 
     /**
      * The queues of pending commands, by {@link RegistryBucket} number. All children of a
@@ -109,13 +113,17 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
 
     @Override
     public boolean hasLostPartitionOf(ChildKey key) {
-        return !this.lostPartitions.isEmpty() && this.lostPartitions.contains(this.map.partitionOf(key));
+        return !this.lostPartitions.isEmpty() && nodeId().equals(this.lostPartitions.get(this.map.partitionOf(key)));
+    }
+
+    private UUID nodeId() {
+        return this.hazelcast.getCluster().getLocalMember().getUuid();
     }
 
     @Override
     public Runnable onPartitionLost(Runnable listener) {
         return this.map.onPartitionLost((partition) -> {
-            this.lostPartitions.add(partition);
+            this.lostPartitions.put(partition, nodeId());
             listener.run();
         });
     }

@@ -15,7 +15,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
-import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.ChildTable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class RegistryBucket implements IdentifiedDataSerializable {
 
     /** The number of buckets. This is part of the wire format. */
-    static final int COUNT = 128;
+    static final int COUNT = ChildTable.BUCKETS;
 
     private record Content(List<ChildRecord> rows) {
     }
@@ -44,7 +44,7 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
 
     /** Return the number of the bucket for a key. */
     static int of(ChildKey key) {
-        return RegistryView.bucket(key) * COUNT / RegistryView.BUCKETS;
+        return ChildTable.bucketOf(key);
     }
 
     /** Create a bucket from records that were loaded from the durable store. */

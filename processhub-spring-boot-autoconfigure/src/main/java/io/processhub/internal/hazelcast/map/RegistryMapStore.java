@@ -8,6 +8,7 @@ import java.util.Map;
 import com.hazelcast.map.MapStore;
 import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.protocol.DurableRecords;
+import io.processhub.internal.runtime.ChildTable;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,12 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
             return;
         }
         try {
-            this.store.save(bucket, change.written(), change.deleted());
+            if (this.store instanceof ChildTable table) {
+                table.save(bucket, change.written(), change.deleted(), change.replaced());
+            }
+            else {
+                this.store.save(bucket, change.written(), change.deleted());
+            }
         }
         catch (NotStoredException ex) {
             throw new StoreRefusal(String.valueOf(ex.getMessage()));

@@ -113,15 +113,6 @@ public enum Dialect {
         return this.millis;
     }
 
-    /**
-     * Return whether the update count excludes the rows that {@link #replace} rejected.
-     * In MySQL and MariaDB the count depends on driver options, and does not distinguish
-     * a rejected row from an identical one.
-     */
-    public boolean countsRejectedRows() {
-        return !isMySqlFamily();
-    }
-
     public boolean isMySqlFamily() {
         return this == MYSQL || this == MARIADB;
     }

@@ -25,6 +25,7 @@ import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.DueAlarm;
+import io.processhub.internal.store.StateEnvelope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,11 +86,33 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         return keys.isEmpty() ? Map.of() : this.executor.execute((session) -> read(session, keys));
     }
 
+    @Override
+    public Map<ChildKey, Entry> readVersions(Collection<ChildKey> keys) {
+        return keys.isEmpty() ? Map.of() : this.executor
+            .execute((session) -> read(session, keys, "child_key, epoch, version, null as content, alarm_at"));
+    }
+
+    @Override
+    public List<Map.Entry<ChildKey, Long>> scanEmpty(String after, int limit) {
+        return this.executor.execute((session) -> session.query(new Sql(((session.dialect() == Dialect.POSTGRESQL)
+                ? "set local enable_sort = off; " : "")
+                + "select child_key, case when alarm_at is null and (content is null or content = ?) then epoch else 0 end from "
+                + session.dialect().byPrimaryKey(this.table)
+                + " where hub_id = ? and child_key > ? order by hub_id, child_key limit " + limit,
+                StateEnvelope.of(null, null).encode(), this.hubId, after),
+                (row) -> Map.entry(ChildKey.of(row.getString(1)), row.getLong(2))));
+    }
+
     private Map<ChildKey, Entry> read(SqlSession session, Collection<ChildKey> keys) throws SQLException {
+        return read(session, keys, COLUMNS);
+    }
+
+    private Map<ChildKey, Entry> read(SqlSession session, Collection<ChildKey> keys, String columns)
+            throws SQLException {
         Map<ChildKey, Entry> stored = new HashMap<>();
         for (List<ChildKey> part : session.split(keys, (_) -> 0)) {
             session
-                .query(new Sql("select " + COLUMNS + " from " + this.table).add(where(part)),
+                .query(new Sql("select " + columns + " from " + this.table).add(where(part)),
                         (row) -> Map.entry(SchemaCheck.requireRequested(row.getString("child_key"), part), entry(row)))
                 .forEach((row) -> stored.put(row.getKey(), row.getValue()));
         }

@@ -45,6 +45,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private final KeyTable keys;
 
+    private final SessionWatchdog watchdog;
+
     private final JdbcMessageStore messages;
 
     private final String entityTable;
@@ -78,6 +80,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         this.entityTable = tables.entityTable();
         this.tables = List.of(this.entityTable, this.keys.table(), tables.prefix() + "MESSAGE");
         this.settings = settings;
+        this.watchdog = new SessionWatchdog(new SqlExecutor(database, settings.timeout()), settings.timeout());
     }
 
     @Override
@@ -249,6 +252,25 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public boolean revoke(Replace write) {
         return this.executor.execute((session) -> this.states.skip(session, write));
+    }
+
+    @Override
+    public Runnable watch(Connection connection, boolean joined) {
+        try {
+            if (joined || this.locations.contains(SqlSession.locationOf(connection))) {
+                return this.watchdog.watch(connection, joined);
+            }
+        }
+        catch (SQLException ex) {
+            log.debug("Failed to identify the database of a transaction.", ex);
+        }
+        return () -> {
+        };
+    }
+
+    @Override
+    public boolean abortDeadTransactions() {
+        return this.watchdog.check();
     }
 
     @Override

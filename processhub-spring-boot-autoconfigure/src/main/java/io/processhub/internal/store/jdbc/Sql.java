@@ -54,7 +54,7 @@ public final class Sql {
     }
 
     /** Append a condition that a column has one of the given values. */
-    Sql in(String column, List<String> values) {
+    Sql in(String column, List<?> values) {
         return add(column + " in (").each(values, "?", ", ", List::of).add(")");
     }
 

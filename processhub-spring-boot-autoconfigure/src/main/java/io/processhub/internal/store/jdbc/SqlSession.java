@@ -126,6 +126,10 @@ public final class SqlSession {
         return locationOf(this.connection);
     }
 
+    Connection connection() {
+        return this.connection;
+    }
+
     public Dialect dialect() {
         return this.dialect;
     }

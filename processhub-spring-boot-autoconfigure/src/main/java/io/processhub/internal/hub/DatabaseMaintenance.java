@@ -1,0 +1,124 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+
+import io.processhub.ChildKey;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.internal.entity.DueWork;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.store.ConditionalEntityStore;
+import io.processhub.internal.store.DurableStateStore;
+import io.processhub.internal.store.RollbackDetector;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Keeps a member's memory in line with its database, and removes the empty rows that
+ * crashes and outages leave. Used by one thread.
+ */
+final class DatabaseMaintenance implements DueWork.Source {
+
+    private static final Logger log = EscapingLogger.of(DatabaseMaintenance.class);
+
+    private static final int PAGE = 5000;
+
+    private final HubRun run;
+
+    private final DurableStateStore store;
+
+    private final Checkpoints checkpoints;
+
+    private final RegistryComparison registry;
+
+    private final Runnable reload;
+
+    private List<MemberId> members = List.of();
+
+    private boolean interrupted;
+
+    private boolean sweepDue;
+
+    /**
+     * The key after which the search for empty rows continues, or {@code null} if it has
+     * ended.
+     */
+    private @Nullable String sweptUpTo;
+
+    /**
+     * The empty rows of the previous page. By the next poll, this member knows which of
+     * them are active.
+     */
+    private List<Map.Entry<ChildKey, Long>> empty = List.of();
+
+    DatabaseMaintenance(HubRun run, Checkpoints checkpoints, RegistryComparison registry, Runnable reload) {
+        this.run = run;
+        this.store = Objects.requireNonNull(checkpoints.store().durable());
+        this.checkpoints = checkpoints;
+        this.registry = registry;
+        this.reload = reload;
+    }
+
+    @Override
+    public void failed(Duration unpolled, String cause) {
+        this.interrupted = true;
+    }
+
+    @Override
+    public void poll() {
+        boolean newServer = Objects.requireNonNull(this.checkpoints.store().database()).abortDeadTransactions();
+        RollbackDetector detector = this.store.rows().rollbacks();
+        RollbackDetector.Finding finding = (detector != null) ? detector.poll() : RollbackDetector.Finding.INTACT;
+        if (finding == RollbackDetector.Finding.LOST) {
+            this.store.monitor().lostCommits();
+            this.checkpoints.databaseWentBack();
+        }
+        boolean doubtful = newServer || this.interrupted || finding != RollbackDetector.Finding.INTACT;
+        this.interrupted = false;
+        if (doubtful) {
+            this.reload.run();
+            this.run.notifications().renewSoon();
+        }
+        List<MemberId> current = this.run.coordinator().members().stream().map(Member::id).toList();
+        boolean oldest = this.run.pollsForAll();
+        if (finding != RollbackDetector.Finding.INTACT || oldest && (doubtful || !current.equals(this.members))) {
+            this.registry.suspectAll();
+            this.sweepDue = oldest;
+        }
+        this.members = current;
+        if (oldest) {
+            this.registry.suspectNext();
+        }
+        if (detector != null) {
+            sweep();
+        }
+        try {
+            this.registry.poll();
+        }
+        catch (CompletionException ex) {
+            log.debug("The registry map is unavailable, for example while members are lost or merged; will retry.", ex);
+            this.registry.suspectAll();
+        }
+    }
+
+    private void sweep() {
+        this.empty.stream()
+            .filter((row) -> this.run.registry().find(row.getKey()).isEmpty())
+            .forEach((row) -> this.store.rows().removeIfEmpty(row.getKey(), row.getValue()));
+        if (this.sweptUpTo == null && this.sweepDue) {
+            this.sweepDue = false;
+            this.sweptUpTo = "";
+        }
+        List<Map.Entry<ChildKey, Long>> page = (this.sweptUpTo != null)
+                ? ((ConditionalEntityStore) this.store.rows().entities()).scanEmpty(this.sweptUpTo, PAGE) : List.of();
+        this.empty = page.stream().filter((row) -> row.getValue() > 0 && EntityKeys.isEntity(row.getKey())).toList();
+        this.sweptUpTo = (page.size() == PAGE) ? page.getLast().getKey().value() : null;
+    }
+
+}

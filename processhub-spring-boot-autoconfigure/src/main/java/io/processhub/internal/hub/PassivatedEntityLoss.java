@@ -1,0 +1,134 @@
+package io.processhub.internal.hub;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.processhub.ChildKey;
+import io.processhub.StateLostEvent;
+import io.processhub.internal.entity.DueWork;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.ReplicatedStateStore;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.type.ChildTypes;
+import io.processhub.runtime.StoredState;
+
+/**
+ * Reports that passivated entities without a database were lost. Their IDs are lost with
+ * them, so this member remembers a sample. It reports only if one of those is still
+ * missing after the members of a short partition would have returned. It is polled only
+ * with a quorum, by one thread.
+ */
+final class PassivatedEntityLoss implements DueWork.Source {
+
+    private static final int SAMPLE_SIZE = 1000;
+
+    private static final int GRACE_POLLS = 30;
+
+    private final RegistryView view;
+
+    private final Checkpoints checkpoints;
+
+    private final List<String> types;
+
+    /** Entities that were active, and may have a state. */
+    private final Set<ChildKey> seen = new HashSet<>();
+
+    private final Set<ChildKey> stored = new HashSet<>();
+
+    /**
+     * The cluster time of the first loss of a partition that has not been judged, or 0.
+     */
+    private final AtomicLong lostAt = new AtomicLong();
+
+    private boolean listed;
+
+    private int polls;
+
+    PassivatedEntityLoss(RegistryView view, Checkpoints checkpoints, ChildTypes types) {
+        this.view = view;
+        this.checkpoints = checkpoints;
+        this.types = types.entityTypes(Object.class)
+            .stream()
+            .filter((type) -> !checkpoints.store().isDurable(type) && types.hasState(type))
+            .toList();
+    }
+
+    /**
+     * Record that all copies of a part of the map are unreachable. May be called from any
+     * thread.
+     */
+    void partitionLost() {
+        this.lostAt.compareAndSet(0, this.checkpoints.store().memory().newLineage(false).origin());
+    }
+
+    @Override
+    public void idle() {
+        this.polls = 0;
+    }
+
+    @Override
+    public void poll() {
+        ReplicatedStateStore map = (ReplicatedStateStore) this.checkpoints.store().memory();
+        if (this.lostAt.get() == 0 || this.polls == 0) {
+            sample(map);
+        }
+        if (this.lostAt.get() != 0 && ++this.polls >= GRACE_POLLS) {
+            this.stored.addAll(this.seen);
+            if (this.stored.removeIf((key) -> map.hasLostPartitionOf(key) && isMissing(map, key))) {
+                this.checkpoints.lost(null, StateLostEvent.Cause.NO_COPY);
+            }
+            this.stored.removeAll(this.seen);
+            this.seen.clear();
+            this.polls = 0;
+            this.lostAt.set(0);
+        }
+    }
+
+    private void sample(ReplicatedStateStore map) {
+        for (String type : this.listed ? List.<String>of() : this.types) {
+            Objects.requireNonNull(map.catalog())
+                .list(new EntityCatalog.Range(EntityKeys.prefixOf(type), "", 100))
+                .stream()
+                .filter((entity) -> entity.state() != null)
+                .forEach((entity) -> this.stored.add(entity.key()));
+        }
+        this.listed = true;
+        for (ChildKey key : List.copyOf(this.seen)) {
+            if (this.view.get(key) == null && this.lostAt.get() == 0) {
+                this.seen.remove(key);
+                var _ = (map.peek(key) instanceof StoredState state && StateCopy.of(state).hasContent())
+                        ? this.stored.add(key) : this.stored.remove(key);
+            }
+        }
+        this.stored.stream().filter((key) -> this.view.get(key) != null).forEach(this.seen::add);
+        if (hasRoom()) {
+            this.view.forEach((row) -> {
+                if (hasRoom() && this.types.contains(row.spec().type())) {
+                    this.seen.add(row.key());
+                }
+            });
+        }
+    }
+
+    private boolean hasRoom() {
+        return this.seen.size() + this.stored.size() < SAMPLE_SIZE;
+    }
+
+    private boolean isMissing(ReplicatedStateStore map, ChildKey key) {
+        StateCopy entry = map.check(new StateClaim(key, EntityKeys.START_ID, 0)).toCompletableFuture().join();
+        if (entry != null && entry.discarded()) {
+            // The check has cleared the mark.
+            this.checkpoints.lost(key, StateLostEvent.Cause.CONFLICT);
+        }
+        return entry == null
+                || entry.lineage().origin() >= this.lostAt.get() && entry.lineage().deletedAt() < this.lostAt.get();
+    }
+
+}

@@ -1,0 +1,195 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Json;
+import io.processhub.internal.protocol.StartFencing;
+import io.processhub.internal.runtime.ChildTable;
+import io.processhub.internal.store.WriteMonitor;
+import io.processhub.runtime.NotStoredException;
+import io.processhub.runtime.RegistryStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The table of a hub's registry records, with one row per child. Each save is one
+ * transaction.
+ */
+public final class JdbcChildTable implements ChildTable {
+
+    private final SqlExecutor executor;
+
+    private final ChildColumns columns;
+
+    private final Set<ChildKey> retainedKeys;
+
+    private final String table;
+
+    private final WriteMonitor monitor;
+
+    private final Set<Integer> suspectBuckets = ConcurrentHashMap.newKeySet();
+
+    /**
+     * Create a table. The database is not accessed yet.
+     * @param retainedKeys the children whose rows are retained after they have stopped
+     */
+    public JdbcChildTable(SqlExecutor executor, String table, String hubId, Set<ChildKey> retainedKeys,
+            WriteMonitor monitor) {
+        this.executor = executor;
+        this.table = table;
+        this.columns = new ChildColumns(hubId);
+        this.retainedKeys = Set.copyOf(retainedKeys);
+        this.monitor = monitor;
+    }
+
+    @Override
+    public Set<Integer> suspectBuckets() {
+        return this.suspectBuckets;
+    }
+
+    @Override
+    public Map<ChildKey, ChildRecord> find(List<ChildKey> keys) {
+        return this.executor.execute((session) -> {
+            Map<ChildKey, ChildRecord> found = new HashMap<>();
+            for (List<ChildKey> part : session
+                .split(keys.stream().sorted(Comparator.comparing(ChildTable::bucketOf)).toList(), (_) -> 0)) {
+                session
+                    .query(new Sql("select * from " + this.table + " where hub_id = ? and ", this.columns.hubId())
+                        .in("bucket", part.stream().map(ChildTable::bucketOf).distinct().toList())
+                        .andKeyIn(part), ChildColumns::read)
+                    .forEach((row) -> found.put(row.key(), row));
+            }
+            return found;
+        });
+    }
+
+    @Override
+    public void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten) {
+        save(bucket, written, forgotten, (stored, row) -> RegistryStore.mayReplace(stored, row) ? row : null);
+    }
+
+    @Override
+    public void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten,
+            Map<ChildKey, ChildRecord> before) {
+        this.monitor.run(() -> {
+            // A stored tombstone can have a higher epoch than the one in memory.
+            Map<ChildKey, ChildRecord> last = forgotten.isEmpty() ? Map.of()
+                    : find(forgotten.stream().map(ChildRecord::key).toList());
+            save(bucket, written,
+                    forgotten.stream()
+                        .map((row) -> (last.get(row.key()) instanceof ChildRecord stored && stored.isRemoved()
+                                && stored.startId() == row.startId()) ? stored : row)
+                        .toList(),
+                    (stored, row) -> StartFencing.merge(stored, before.get(row.key()), row));
+        });
+    }
+
+    private void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten,
+            BiFunction<ChildRecord, ChildRecord, @Nullable ChildRecord> rule) {
+        List<ChildRecord> deleted = forgotten.stream().filter((row) -> !this.retainedKeys.contains(row.key())).toList();
+        // Concurrent transactions that lock rows in the same order cannot deadlock.
+        List<ChildRecord> sorted = written.stream().sorted(Comparator.comparing(ChildRecord::key)).toList();
+        try {
+            this.executor.inTransaction((session) -> {
+                for (List<ChildRecord> part : session.split(sorted,
+                        (row) -> (row.spec().args() instanceof Json args) ? args.text().length() : 0)) {
+                    write(session, bucket, part, rule);
+                }
+                for (List<ChildRecord> part : session.split(deleted, (_) -> 0)) {
+                    delete(session, bucket, part);
+                }
+                return true;
+            });
+        }
+        catch (RuntimeException ex) {
+            this.suspectBuckets.add(bucket);
+            throw ex;
+        }
+    }
+
+    private void write(SqlSession session, int bucket, List<ChildRecord> rows,
+            BiFunction<ChildRecord, ChildRecord, @Nullable ChildRecord> rule) throws SQLException {
+        Map<ChildKey, ChildRecord> missing = new TreeMap<>();
+        rows.forEach((row) -> missing.put(row.key(), row));
+        List<ChildKey> keys = List.copyOf(missing.keySet());
+        List<List<Object>> replaced = new ArrayList<>();
+        for (ChildRecord stored : session
+            .query(new Sql("select * from " + session.dialect().byPrimaryKey(this.table)).add(where(bucket, rows))
+                .add(" for update nowait"), ChildColumns::read)) {
+            ChildRecord next = rule.apply(stored,
+                    Objects.requireNonNull(missing.remove(SchemaCheck.requireRequested(stored.key().value(), keys))));
+            if (next == null) {
+                throw new NotStoredException("the database of processhub.durability has a newer row of child '"
+                        + stored.key() + "', written by another side of a network partition");
+            }
+            replaced.add(this.columns.values(bucket, next));
+        }
+        Columns all = ChildColumns.of(this.table);
+        if (!replaced.isEmpty()) {
+            session.update(session.dialect().replace(all, replaced));
+        }
+        try {
+            if (!missing.isEmpty()) {
+                session.update(new Sql("insert into " + this.table + " (" + all.each("%1$s") + ") values ").each(
+                        List.copyOf(missing.values()), "(" + all.each("?") + ")", ", ",
+                        (row) -> this.columns.values(bucket, row)));
+            }
+        }
+        catch (SQLException ex) {
+            // Another member was first. Report a serialization failure, so that its row
+            // is read and judged.
+            throw SqlFailure.isDuplicateKey(ex) ? new SQLException(ex.getMessage(), "40001", ex) : ex;
+        }
+    }
+
+    @Override
+    public List<ChildRecord> load(int bucket) {
+        return this.executor.execute((session) -> session
+            .query(new Sql("select * from " + this.table).add(where(bucket)), ChildColumns::read));
+    }
+
+    private Sql where(int bucket) {
+        return new Sql(" where hub_id = ? and bucket = ?", this.columns.hubId(), bucket);
+    }
+
+    private Sql where(int bucket, List<ChildRecord> rows) {
+        return where(bucket).andKeyIn(rows.stream().map(ChildRecord::key).toList());
+    }
+
+    /** Delete each row unless a newer one has replaced it. */
+    private void delete(SqlSession session, int bucket, List<ChildRecord> rows) throws SQLException {
+        session.requireUnlocked(this.table, where(bucket, rows));
+        session.update(session.dialect()
+            .deleteFrom(this.table)
+            .add(where(bucket, rows))
+            .add(" and case child_key ")
+            .each(rows, "when ? then epoch < ? or epoch = ? and version <= ?", " ",
+                    (row) -> List.of(row.key().value(), row.epoch(), row.epoch(), row.version()))
+            .add(" end"));
+    }
+
+    @Override
+    public Set<ChildKey> stopped(Collection<ChildKey> keys) {
+        List<String> stopped = this.executor.execute((session) -> session
+            .query(new Sql("select child_key from " + this.table + " where hub_id = ? and removed_at <> 0",
+                    this.columns.hubId()), (row) -> row.getString(1)));
+        Set<ChildKey> found = stopped.stream().map(ChildKey::of).collect(Collectors.toCollection(HashSet::new));
+        found.retainAll(keys);
+        return found;
+    }
+
+}
