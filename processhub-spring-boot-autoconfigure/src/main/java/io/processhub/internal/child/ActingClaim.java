@@ -158,14 +158,16 @@ public final class ActingClaim {
      * Record that the bean could not be initialized, so that its fields are never stored.
      */
     void discardBean() {
-        if (this.loader.loaded() instanceof ChildState loaded) {
+        ChildState loaded = this.loader.loaded();
+        if (loaded != null) {
             this.state = new AlarmBinding(this.child, loaded);
         }
     }
 
     /** Stop saving the bean's state, without waiting for the store. */
     private void standDown() {
-        if (this.loader.loaded() instanceof ChildState loaded) {
+        ChildState loaded = this.loader.loaded();
+        if (loaded != null) {
             loaded.setAccess(ChildState.Access.STANDBY);
         }
         this.state = new StateBinding(this.child);
@@ -372,7 +374,8 @@ public final class ActingClaim {
     void end() {
         interrupt();
         synchronized (this.lock) {
-            if (this.loader.loaded() instanceof ChildState loaded) {
+            ChildState loaded = this.loader.loaded();
+            if (loaded != null) {
                 loaded.end(this.state::isLocked);
             }
         }

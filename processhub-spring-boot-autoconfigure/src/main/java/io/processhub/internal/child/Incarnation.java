@@ -576,8 +576,8 @@ public final class Incarnation implements TimedChild {
             guarded("exportState", handover::export);
         }
         this.acting.end();
-        if (entity && reason instanceof ExitReason.Completed
-                && this.acting.loader().loaded() instanceof ChildState loaded) {
+        ChildState loaded = this.acting.loader().loaded();
+        if (entity && reason instanceof ExitReason.Completed && loaded != null) {
             guarded("the removal of its empty entry",
                     () -> loaded.removeIfEmpty(this.host.types().stateType(type()) != null));
         }

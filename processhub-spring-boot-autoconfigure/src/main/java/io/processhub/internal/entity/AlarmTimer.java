@@ -135,8 +135,9 @@ public final class AlarmTimer {
             unit.lock();
             // Check the alarm again, because a call that was queued first may have
             // changed it.
-            if (child.awaitEarlierCommits() && child.isAlarmDue(this.clock.instant())
-                    && child.alarm() instanceof Instant due) {
+            Instant due = (child.awaitEarlierCommits() && child.isAlarmDue(this.clock.instant())) ? child.alarm()
+                    : null;
+            if (due != null) {
                 unit.handlesAlarm(due);
                 ((AlarmListener) bean).onAlarm();
                 unit.flush();

@@ -95,7 +95,8 @@ final class HandoverCall extends UnitOfWork {
     }
 
     private void recordReply(byte @Nullable [] reply, boolean repeatable) {
-        if (this.key instanceof Admission.Execute call) {
+        Admission.Execute call = this.key;
+        if (call != null) {
             this.state.write((journal) -> journal.finish(call, reply, repeatable));
         }
     }
@@ -110,7 +111,8 @@ final class HandoverCall extends UnitOfWork {
 
     /** Preserve the unsaved changes of earlier calls, which the restart would discard. */
     private void saveEarlierChanges(StatefulBean bean) {
-        if (this.fields instanceof byte[] earlier && bean.isReadable(earlier)) {
+        byte[] earlier = this.fields;
+        if (earlier != null && bean.isReadable(earlier)) {
             this.state.change((journal) -> {
                 if (!journal.isStateSavedSince(this.changesBefore) && journal.isUnsaved(earlier)) {
                     journal.save(earlier);

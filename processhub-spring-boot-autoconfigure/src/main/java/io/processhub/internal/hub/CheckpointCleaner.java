@@ -88,7 +88,8 @@ final class CheckpointCleaner {
         List<ChildError> errors = Collections.synchronizedList(new ArrayList<>(result.errors()));
         List<CompletableFuture<?>> deletions = new ArrayList<>();
         for (ChildKey key : result.stopped().keySet()) {
-            if (this.view.get(key) instanceof ChildRecord row && row.isRemoved() && DurableRecords.isDurable(row)
+            ChildRecord row = this.view.get(key);
+            if (row != null && row.isRemoved() && DurableRecords.isDurable(row)
                     && (this.types.beanType(row.spec().type()) == null || this.types.hasState(row.spec().type()))) {
                 deletions.add(durable.deleteRow(key, row.startId()).toCompletableFuture().whenComplete((_, failure) -> {
                     if (failure != null) {

@@ -240,10 +240,11 @@ final class HubRun {
         this.stalls = new StallReports(self.id(), this.coordinator, this.threads, cluster);
         this.maintenance = new StateMaintenance(this.threads, checkpoints, types, cluster::isMerging,
                 new PassivatedEntityLoss(this.view, checkpoints, types));
-        this.databaseMaintenance = (this.store.durable() instanceof DurableStateStore durable
-                && durable.children() != null) ? new DatabaseMaintenance(this, checkpoints,
+        DurableStateStore durable = this.store.durable();
+        this.databaseMaintenance = (durable != null && durable.children() != null)
+                ? new DatabaseMaintenance(this, checkpoints,
                         new RegistryComparison(durable, this.view, map, this::post), this.maintenance::verifySoon)
-                        : null;
+                : null;
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,

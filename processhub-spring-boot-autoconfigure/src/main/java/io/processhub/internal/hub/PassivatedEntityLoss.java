@@ -103,8 +103,9 @@ final class PassivatedEntityLoss implements DueWork.Source {
         for (ChildKey key : List.copyOf(this.seen)) {
             if (this.view.get(key) == null && this.lostAt.get() == 0) {
                 this.seen.remove(key);
-                var _ = (map.peek(key) instanceof StoredState state && StateCopy.of(state).hasContent())
-                        ? this.stored.add(key) : this.stored.remove(key);
+                StoredState state = map.peek(key);
+                var _ = (state != null && StateCopy.of(state).hasContent()) ? this.stored.add(key)
+                        : this.stored.remove(key);
             }
         }
         this.stored.stream().filter((key) -> this.view.get(key) != null).forEach(this.seen::add);

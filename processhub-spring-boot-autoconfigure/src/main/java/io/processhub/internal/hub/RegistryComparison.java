@@ -132,8 +132,8 @@ final class RegistryComparison {
             else if (StartFencing.lacks(stored.get(key), known.get(key))) {
                 lost.add(Objects.requireNonNull(known.get(key)));
             }
-            else if (StartFencing.adoption(stored.get(key), known.get(key)) instanceof RegistryCommand command) {
-                adopted.add(command);
+            else {
+                Optional.ofNullable(StartFencing.adoption(stored.get(key), known.get(key))).ifPresent(adopted::add);
             }
         }
         if (!lost.isEmpty()) {

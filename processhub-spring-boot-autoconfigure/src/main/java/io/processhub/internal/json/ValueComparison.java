@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -258,7 +259,8 @@ final class ValueComparison {
     }
 
     private @Nullable Difference otherClass(Object saved, Object copy) {
-        if (this.untyped != null && ValueLayout.isOfJdk(copy.getClass())) {
+        boolean losesNanos = saved instanceof java.sql.Timestamp time && time.getNanos() % 1_000_000 != 0;
+        if (this.untyped != null && ValueLayout.isOfJdk(copy.getClass()) && !(losesNanos && copy instanceof Date)) {
             return ValueLayout.isOfJdk(saved.getClass()) ? null : this.untyped.apply(saved);
         }
         return new Difference("",

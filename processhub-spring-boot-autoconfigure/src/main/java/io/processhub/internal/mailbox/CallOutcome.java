@@ -41,8 +41,9 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
 
     /** Return whether ending the call may wait for the store. */
     boolean mayWait() {
+        ChildState state = this.unit.child().state();
         return this.keyed || this.message != null || this.unit.transaction().isDeleting()
-                || this.unit.child().state() instanceof ChildState state && state.isPending();
+                || state != null && state.isPending();
     }
 
     CallResult returned(@Nullable Object value) {

@@ -173,7 +173,8 @@ public final class Callee {
         UnitOfWork unit = child.begin(task.operation(), isConcurrent(), null);
         Throwable thrown = task.run(key, this.bean, unit);
         try {
-            if (thrown == null && unit.hasState() && unit.continuation() instanceof CompletionStage<?> stage) {
+            CompletionStage<?> stage = unit.continuation();
+            if (thrown == null && unit.hasState() && stage != null) {
                 awaitReply(call, stage, new CallOutcome(unit, this.operations.gate(), task.operation(), null,
                         call.args().json(), false, false, null));
             }
@@ -227,6 +228,7 @@ public final class Callee {
         }
         CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         stage.whenComplete((reply, failure) -> {
+            outcome.unit().completingOnThisThread();
             if (failure != null) {
                 result.completeExceptionally(failure);
             }

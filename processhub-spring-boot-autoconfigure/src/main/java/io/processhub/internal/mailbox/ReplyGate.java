@@ -83,8 +83,9 @@ public final class ReplyGate {
      * a query.
      */
     void prefetchKey(IncomingCall call, ChildMethods methods) {
-        if (child().state() instanceof ChildState state
-                && IdempotencyKey.read(call.context()) instanceof IdempotencyKey key) {
+        ChildState state = child().state();
+        IdempotencyKey key = IdempotencyKey.read(call.context());
+        if (state != null && key != null) {
             state.keys().prefetch(key.hash(), key.identity(methods.stableName(call.method())));
         }
     }
@@ -123,7 +124,8 @@ public final class ReplyGate {
                 : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
         CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(), key != null,
                 call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), message);
-        if (this.pipelined && ChildThread.current() instanceof ChildThread thread) {
+        ChildThread thread = ChildThread.current();
+        if (this.pipelined && thread != null) {
             unit.pipeline(thread::beginCommitting);
         }
         if (message != null) {

@@ -12,6 +12,7 @@ import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.ThreadTransactions;
 import io.processhub.internal.transaction.TransactionParticipant;
+import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.dao.DataAccessResourceFailureException;
@@ -49,6 +50,7 @@ final class CallerTransaction implements TransactionSynchronization {
         List<ConnectionHolder> connections = connections();
         if (connections == null) {
             delivery.commit(List.of(change));
+            UnitOfWork.committedOnThisThread();
             return;
         }
         CallerTransaction transaction = current(delivery, connections);

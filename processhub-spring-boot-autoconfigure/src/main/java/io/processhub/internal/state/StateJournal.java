@@ -221,7 +221,12 @@ public final class StateJournal {
         if (committed.alarm() != null) {
             setAlarm(committed.alarm().value());
         }
-        Changes.KeyChange key = committed.key();
+        if (committed.deleted()) {
+            delete();
+        }
+        // The table keeps the key of the deleting call, so that its SQL and messages are
+        // not repeated.
+        Changes.KeyChange key = (this.deleted && !this.receipts.hasTable()) ? null : committed.key();
         if (key != null && key.removed()) {
             this.receipts.remove(key.id(), key.receipt());
         }
@@ -229,9 +234,6 @@ public final class StateJournal {
             this.receipts.put(key.id(), key.receipt());
         }
         this.messages = Stream.concat(this.messages.stream(), committed.messages().stream()).toList();
-        if (committed.deleted()) {
-            delete();
-        }
         stage();
     }
 
@@ -326,6 +328,7 @@ public final class StateJournal {
 
     public void delete() {
         this.envelope.clear();
+        this.receipts.takeUnwritten();
         this.deleted = true;
         stage();
     }

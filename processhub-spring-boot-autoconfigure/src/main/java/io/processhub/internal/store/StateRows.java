@@ -95,7 +95,8 @@ public final class StateRows {
 
     /** Record that the database has committed a write or a new epoch. */
     void confirmed(ChildKey row, @Nullable StoredState state, boolean written) {
-        if (state != null && isOpenedBy(state, this.writer) && rollbacks() instanceof RollbackDetector detector) {
+        RollbackDetector detector = rollbacks();
+        if (state != null && isOpenedBy(state, this.writer) && detector != null) {
             detector.confirmed(row, state, written);
         }
     }
@@ -345,7 +346,8 @@ public final class StateRows {
             }
         }
         List<Delete> deletes = writes.stream().filter(Delete.class::isInstance).map(Delete.class::cast).toList();
-        if (!deletes.isEmpty() && rollbacks() instanceof RollbackDetector detector) {
+        RollbackDetector detector = rollbacks();
+        if (!deletes.isEmpty() && detector != null) {
             detector.forget(deletes.stream().map(Delete::key).collect(Collectors.toSet()));
             // Other members may be looking for a row that has been written. If its
             // condition fails, the row stays until the next sweep.

@@ -14,6 +14,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.Advisor;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -27,14 +28,15 @@ public final class Attempts {
 
     private static final MethodInterceptor OUTERMOST = (invocation) -> {
         UnitOfWork unit = enteringUnit();
-        if (unit != null) {
-            unit.attempts().advised = true;
-        }
-        return invocation.proceed();
+        return (unit != null) ? unit.attempts().aroundAdvice(unit, invocation) : invocation.proceed();
     };
 
     private static final MethodInterceptor INNERMOST = (invocation) -> {
         UnitOfWork unit = enteringUnit();
+        if (unit == null && invocation instanceof ProxyMethodInvocation shared
+                && shared.getUserAttribute(Attempts.class.getName()) instanceof Attempts origin) {
+            origin.moved = true;
+        }
         return (unit != null) ? unit.attempts().attempt(unit, invocation) : invocation.proceed();
     };
 
@@ -44,7 +46,12 @@ public final class Attempts {
 
     private boolean running;
 
+    /** Whether advice has run the method on another thread. */
+    private volatile boolean moved;
+
     private @Nullable Method last;
+
+    private @Nullable Throwable lastFailure;
 
     /** Observe the attempts of a bean's methods, if the bean is a proxy. */
     public static void observe(Object bean) {
@@ -57,9 +64,11 @@ public final class Attempts {
                     && async.getAdvice() instanceof MethodInterceptor detach) {
                 // A call already has a thread of its own, and must not commit before its
                 // work is done.
-                proxy.replaceAdvisor(async, new DefaultPointcutAdvisor(async.getPointcut(),
-                        (MethodInterceptor) (call) -> (enteringUnit() instanceof UnitOfWork unit && unit.isFenced())
-                                ? call.proceed() : detach.invoke(call)));
+                proxy.replaceAdvisor(async,
+                        new DefaultPointcutAdvisor(async.getPointcut(), (MethodInterceptor) (call) -> {
+                            UnitOfWork unit = enteringUnit();
+                            return (unit != null && unit.isFenced()) ? call.proceed() : detach.invoke(call);
+                        }));
             }
         }
         proxy.addAdvice(0, OUTERMOST);
@@ -90,6 +99,48 @@ public final class Attempts {
         return this.advised && this.last == null;
     }
 
+    private @Nullable Object aroundAdvice(UnitOfWork unit, MethodInvocation invocation) throws Throwable {
+        CallTransaction call = unit.transaction();
+        this.advised = true;
+        if (call.trigger() != null && invocation instanceof ProxyMethodInvocation shared) {
+            shared.setUserAttribute(Attempts.class.getName(), this);
+        }
+        call.setInAdvice(true);
+        try {
+            Object result = invocation.proceed();
+            requireCompleted(unit);
+            return result;
+        }
+        catch (Throwable ex) {
+            if (this.moved && call.progress() == CallTransaction.Progress.NONE
+                    && !(call.trigger() instanceof CallTransaction.Trigger.Alarm)) {
+                // Each step on the other thread has committed at once.
+                unit.suspend();
+                call.committedElsewhere();
+            }
+            throw ex;
+        }
+        finally {
+            call.setInAdvice(false);
+        }
+    }
+
+    /**
+     * A message or alarm has no caller that could act on a fallback result, so it fails
+     * unless the fallback has changed the child.
+     */
+    private void requireCompleted(UnitOfWork unit) throws Throwable {
+        CallTransaction call = unit.transaction();
+        if ((this.lastFailure != null || call.isReturnUndone()) && call.trigger() != null
+                && !(call.trigger() instanceof CallTransaction.Trigger.Key)) {
+            unit.flush();
+            if (!call.hasChanges()) {
+                throw (this.lastFailure != null) ? this.lastFailure
+                        : new IllegalStateException("The method has returned, but its transaction was rolled back.");
+            }
+        }
+    }
+
     private @Nullable Object attempt(UnitOfWork unit, MethodInvocation invocation) throws Throwable {
         boolean transactional = unit.transaction().isInScope();
         if (invocation.getMethod().equals(this.last)) {
@@ -98,6 +149,8 @@ public final class Attempts {
         this.last = invocation.getMethod();
         unit.savepoint(this);
         this.running = true;
+        this.lastFailure = null;
+        unit.transaction().setInAdvice(false);
         boolean failed = true;
         try {
             Object result = invocation.proceed();
@@ -116,8 +169,13 @@ public final class Attempts {
                     ? ReactiveReturnAdapter.aroundSubscription(result, (work) -> subscribe(unit.child(), work))
                     : result;
         }
+        catch (Throwable ex) {
+            this.lastFailure = ex;
+            throw ex;
+        }
         finally {
             this.running = false;
+            unit.transaction().setInAdvice(true);
             if (failed) {
                 unit.rollBackTo(this);
             }

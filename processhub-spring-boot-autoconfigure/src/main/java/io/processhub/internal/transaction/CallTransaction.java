@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * that could not commit it.</li>
  * <li>The commit that completes the call consumes its <em>trigger</em>. An earlier one
  * marks a key or message as begun, so that the hub neither repeats nor forgets it.</li>
- * <li>A scope within another one, or on another database, is independent and does not
- * affect the trigger.</li>
+ * <li>A scope within another one, on another database, or of the advice around the method
+ * is independent and does not affect the trigger.</li>
  * </ul>
  * This class performs no I/O and reads no clock, and the simulation runs it unchanged. It
  * is not thread-safe.
@@ -65,6 +65,10 @@ public final class CallTransaction {
     private byte @Nullable [] reply;
 
     private boolean alarmReplaced;
+
+    private boolean inAdvice;
+
+    private boolean returnUndone;
 
     /** What has caused a call. */
     public sealed interface Trigger {
@@ -230,6 +234,20 @@ public final class CallTransaction {
         this.messages.subList(before.messages(), this.messages.size()).clear();
     }
 
+    /** Record whether the advice around the method is running, rather than an attempt. */
+    void setInAdvice(boolean inAdvice) {
+        this.inAdvice = inAdvice;
+        this.returnUndone &= inAdvice;
+    }
+
+    /**
+     * Return whether the transaction of the last attempt was rolled back after the method
+     * had returned.
+     */
+    boolean isReturnUndone() {
+        return this.returnUndone;
+    }
+
     boolean isInScope() {
         return !this.scopes.isEmpty();
     }
@@ -272,9 +290,12 @@ public final class CallTransaction {
     /** Return what the current scope has to write before it commits. */
     public Changes prepare() {
         Scope scope = this.scopes.element();
-        boolean changed = hasChangedSince(this.savepoints.getOrDefault(scope, Pending.NONE));
+        Pending before = this.savepoints.getOrDefault(scope, Pending.NONE);
+        boolean changed = hasChangedSince(before);
         reject(changed ? scope.obstacle : null);
-        if (scope.obstacle == null && this.scopes.size() == 1) {
+        boolean ofAdvice = this.inAdvice && this.returned == Progress.NONE
+                && !(changed && (this.state != null || this.alarm != null || before.messages() > 0));
+        if (scope.obstacle == null && this.scopes.size() == 1 && !ofAdvice) {
             scope.records = max(this.returned, Progress.BEGUN);
         }
         scope.carriesChanges = changed || isMethodsOwn(scope);
@@ -297,6 +318,7 @@ public final class CallTransaction {
 
     public void scopeRolledBack() {
         restore(Objects.requireNonNullElse(this.savepoints.remove(this.scopes.pop()), Pending.NONE));
+        this.returnUndone |= this.returned != Progress.NONE && !isInScope();
         this.returned = isInScope() ? this.returned : Progress.NONE;
     }
 
@@ -313,6 +335,11 @@ public final class CallTransaction {
      */
     public void changedMeanwhile() {
         this.committed = max(this.committed, Committed.CHANGES);
+    }
+
+    /** Record that another thread may have committed SQL or messages for the call. */
+    void committedElsewhere() {
+        this.committed = max(this.committed, Committed.SQL);
     }
 
     /** Return what remains to be committed for a call that has completed. */

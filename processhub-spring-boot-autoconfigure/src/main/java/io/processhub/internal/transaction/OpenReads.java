@@ -28,6 +28,8 @@ final class OpenReads {
 
     private final TransactionalState state;
 
+    @SuppressWarnings("ThreadLocalUsage") // A thread may read the states of several
+                                          // children.
     private final ThreadLocal<@Nullable Read> lastRead = new ThreadLocal<>();
 
     /** Has weak keys, because the application may drop a future without completing it. */

@@ -51,7 +51,8 @@ public class StateBinding {
     }
 
     public final @Nullable StateRow row() {
-        return (state() instanceof ChildState stored) ? stored.row() : null;
+        ChildState stored = state();
+        return (stored != null) ? stored.row() : null;
     }
 
     public final @Nullable TransactionalStore database() {
@@ -96,7 +97,8 @@ public class StateBinding {
     }
 
     public final boolean isAbandoned() {
-        return state() instanceof ChildState stored && stored.isAbandoned();
+        ChildState stored = state();
+        return stored != null && stored.isAbandoned();
     }
 
     /** Return the alarm as the current thread sees it. */
@@ -105,12 +107,13 @@ public class StateBinding {
         if (unit != null && unit.child() == this && unit.transaction().alarm() != null) {
             return unit.transaction().alarm().value();
         }
-        return (state() instanceof ChildState stored) ? stored.read(StateJournal::alarm) : null;
+        ChildState stored = state();
+        return (stored != null) ? stored.read(StateJournal::alarm) : null;
     }
 
     public final boolean isAlarmDue(Instant now) {
-        return state() instanceof ChildState stored && stored.isWritable()
-                && stored.read((journal) -> journal.isAlarmDue(now));
+        ChildState stored = state();
+        return stored != null && stored.isWritable() && stored.read((journal) -> journal.isAlarmDue(now));
     }
 
     public void setAlarm(@Nullable Instant time) {
@@ -129,16 +132,16 @@ public class StateBinding {
      * @throws ChildStateException if it is not written in time
      */
     public void writeUnsaved() {
-        if (state() instanceof ChildState stored
-                && !stored.writer().awaitWritten(this.child.checkpoints().entities().saveTimeout())) {
+        ChildState stored = state();
+        if (stored != null && !stored.writer().awaitWritten(this.child.checkpoints().entities().saveTimeout())) {
             throw new ChildStateException(key(), "the write did not complete within processhub.save-timeout", null);
         }
     }
 
     /** Store an error for operators, if this is a durable entity. */
     public final void recordError(String operation, Throwable failure) {
-        if (database() instanceof TransactionalStore database && database.isInstalled()
-                && this.child.checkpoints().store().isDurable(this.child.type())
+        TransactionalStore database = database();
+        if (database != null && database.isInstalled() && this.child.checkpoints().store().isDurable(this.child.type())
                 && ChildTraits.of(key()).stateOutlivesRecord()) {
             this.child.checkpoints().recordError(key(), operation + ": " + FailureText.withRoot(failure));
         }

@@ -85,6 +85,12 @@ public final class ThreadTransactions {
         return TransactionParticipant.isTransactionActive() ? resources : null;
     }
 
+    /** Return whether the callbacks that follow a commit or rollback are running. */
+    static boolean hasEnded() {
+        Frame frame = innermost();
+        return frame != null && frame.isCurrent() && frame.ended;
+    }
+
     private static final class Frame implements TransactionSynchronization {
 
         private final TransactionExecution transaction;

@@ -181,6 +181,9 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
 
         @Override
         public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            if (!transaction.isReadOnly()) {
+                UnitOfWork.committedOnThisThread();
+            }
             afterRollback(transaction, failure);
         }
 

@@ -94,7 +94,8 @@ public final class TransactionParticipant implements TransactionSynchronization 
         if (unit.isFenced() || participant.readOnly) {
             participant.vetoOnFailure(participant::connect);
         }
-        if (participant.connection == null && unit.child().database() instanceof TransactionalStore database) {
+        TransactionalStore database = unit.child().database();
+        if (participant.connection == null && database != null) {
             participant
                 .vetoOnFailure(() -> new TransactionConnection(database, participant.resources, execution).watch());
         }

@@ -45,6 +45,9 @@ public class UnitOfWork {
     /** The child whose {@code run} method or lifecycle callback a thread is executing. */
     private static final ThreadLocal<@Nullable Supplier<StateBinding>> MAIN = new ThreadLocal<>();
 
+    /** When each thread last committed outside a unit. */
+    private static final ThreadLocal<@Nullable Long> LAST_COMMIT = new ThreadLocal<>();
+
     private static final int MAX_MESSAGES = 10_000;
 
     private final StateBinding child;
@@ -72,6 +75,10 @@ public class UnitOfWork {
 
     /** The state's revision when the method returned an incomplete result. */
     private long suspendedAt;
+
+    private @Nullable Long asyncSince;
+
+    private volatile boolean committedElsewhere;
 
     private boolean detached;
 
@@ -108,7 +115,8 @@ public class UnitOfWork {
     }
 
     static boolean isMainThreadOf(StateBinding child) {
-        return MAIN.get() instanceof Supplier<StateBinding> main && main.get() == child;
+        Supplier<StateBinding> main = MAIN.get();
+        return main != null && main.get() == child;
     }
 
     /**
@@ -120,6 +128,16 @@ public class UnitOfWork {
         Supplier<StateBinding> main = (unit == null) ? MAIN.get() : null;
         return (unit != null) ? unit.child
                 : (main != null && main.get() instanceof TransactionalState state) ? state : null;
+    }
+
+    /**
+     * Record a commit outside a unit. It counts for any call whose result this thread
+     * then completes.
+     */
+    public static void committedOnThisThread() {
+        if (CURRENT.get() == null) {
+            LAST_COMMIT.set(System.nanoTime());
+        }
     }
 
     public static boolean isInSpringTransaction() {
@@ -157,7 +175,9 @@ public class UnitOfWork {
      */
     public static boolean addToCurrent(MessageChange change, MessageOutbox target) {
         StateBinding child = currentChild();
-        return child != null && within(child, (unit) -> {
+        // The callbacks of an ended transaction report its outcome, whatever becomes of
+        // the call.
+        return child != null && !ThreadTransactions.hasEnded() && within(child, (unit) -> {
             String obstacle = (unit.transaction.messageCount() >= MAX_MESSAGES)
                     ? "one transaction of a child can send at most " + MAX_MESSAGES + " messages"
                     : child.messageObstacle(target);
@@ -258,6 +278,7 @@ public class UnitOfWork {
 
     /** Prepare for a method whose work may continue on other threads. */
     public final void mayContinueElsewhere() {
+        this.asyncSince = System.nanoTime();
         if (this.child instanceof TransactionalState state) {
             state.reads().open(this, null);
         }
@@ -400,12 +421,21 @@ public class UnitOfWork {
         return this.detached;
     }
 
+    /** Attribute the current thread's commits since the call began to this call. */
+    public final void completingOnThisThread() {
+        Long commit = LAST_COMMIT.get();
+        this.committedElsewhere = this.asyncSince != null && commit != null && commit - this.asyncSince > 0;
+    }
+
     /** Record that the method's result is complete. Never blocks. */
     public final void resultCompleted() {
-        if (this.child instanceof TransactionalState state
-                && state.reads().close(this) instanceof OpenReads.Call call) {
+        if (this.committedElsewhere) {
+            this.transaction.committedElsewhere();
+        }
+        OpenReads.Call call = (this.child instanceof TransactionalState state) ? state.reads().close(this) : null;
+        if (call != null) {
             this.detachedValues = call.values;
-            if (call.changed || this.detached && this.suspendedAt != state.revision()) {
+            if (call.changed || this.detached && this.suspendedAt != ((TransactionalState) this.child).revision()) {
                 this.detached = true;
                 this.transaction.changedMeanwhile();
             }

@@ -119,6 +119,13 @@ final class WorkingCopy {
 
     WorkingCopy set(@Nullable Object next) {
         ReactiveTransactions.requireNone();
+        if (next != null && this.transaction.isDeleting()) {
+            this.state.child()
+                .checkpoints()
+                .warnOnce(this.state.child().type(),
+                        "Child {} sets its state after deleting itself. The deletion follows the call, and removes that state too.",
+                        this.state.key());
+        }
         assign(next, (next != null) ? this.state.encode(next) : null);
         return this;
     }

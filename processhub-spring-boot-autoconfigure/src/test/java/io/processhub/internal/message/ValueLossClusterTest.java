@@ -1,11 +1,13 @@
 package io.processhub.internal.message;
 
 import java.lang.reflect.Type;
+import java.sql.Timestamp;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,6 +118,13 @@ class ValueLossClusterTest {
     }
 
     @Test
+    void dateCannotHoldTheMicrosecondsOfATimestamp() {
+        Timestamp precise = Timestamp.from(Instant.EPOCH.plusNanos(1000));
+        assertThatThrownBy(() -> this.till.close(precise)).hasMessageContaining("would be read back");
+        this.till.close(Timestamp.from(Instant.EPOCH));
+    }
+
+    @Test
     void replyIsRejected() {
         assertThatThrownBy(this.till::gift).hasMessageContaining("would be read back");
         assertThatThrownBy(this.hub.entity(Till.class, this.id, CallOptions.idempotent("key"))::gift)
@@ -215,6 +224,9 @@ class ValueLossClusterTest {
         Cart gift();
 
         void refuse() throws Refused;
+
+        default void close(Date time) {
+        }
 
     }
 

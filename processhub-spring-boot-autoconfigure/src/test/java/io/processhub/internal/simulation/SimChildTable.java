@@ -95,7 +95,8 @@ final class SimChildTable {
                 .filter(Objects::nonNull)
                 .reduce((one, other) -> one.isNewerThan(other) ? one : other)
                 .orElse(null);
-            if (StartFencing.adoption(stored, known) instanceof RegistryCommand command) {
+            RegistryCommand command = StartFencing.adoption(stored, known);
+            if (command != null) {
                 node.side()
                     .map()
                     .apply(node, command, (row) -> node

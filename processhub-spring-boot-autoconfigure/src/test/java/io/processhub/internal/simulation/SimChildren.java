@@ -265,8 +265,8 @@ final class SimChildren {
     boolean save(SimChild child, long count) {
         SimStates states = this.node.side().states();
         SimStates.Writer writer = child.writer();
-        if (!this.node.isAlive() || writer == null
-                || this.simulation.childTable() instanceof SimChildTable table && table.hasEnded(child)) {
+        SimChildTable table = this.simulation.childTable();
+        if (!this.node.isAlive() || writer == null || table != null && table.hasEnded(child)) {
             return false;
         }
         boolean saved = states.save(writer, count, this.scheduler.now());

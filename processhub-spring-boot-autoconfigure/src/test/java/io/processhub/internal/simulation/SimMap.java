@@ -110,7 +110,8 @@ final class SimMap {
         ChildRecord current = partition.rows.get(command.key());
         ChildRecord next = tamper(command, current, tamper(command, current).apply(current));
         this.simulation.trace(command.key(), "map", command + " -> " + next);
-        if (this.simulation.childTable() instanceof SimChildTable table && !table.save(command, current, next)) {
+        SimChildTable table = this.simulation.childTable();
+        if (table != null && !table.save(command, current, next)) {
             this.simulation.trace(command.key(), "table", "rejects it");
             rejected.run();
             return;

@@ -206,12 +206,12 @@ final class TransactionRun {
             .filter((message) -> message.status() != StoredMessage.Status.COMPENSATED)
             .forEach((message) -> effects.add(message.call().args()));
         this.sqlRows.stream().filter((sql) -> !sql.endsWith("+")).forEach(effects::add);
-        if (StateEnvelope.alarmOf(this.row.bytes()) instanceof Instant alarm) {
+        Instant alarm = StateEnvelope.alarmOf(this.row.bytes());
+        if (alarm != null) {
             this.alarms.add(alarm);
             effects.add("a" + alarm.toEpochMilli());
         }
-        assertThat(this.alarms).as("an alarm was lost")
-            .allMatch((alarm) -> effects.contains("a" + alarm.toEpochMilli()));
+        assertThat(this.alarms).as("an alarm was lost").allMatch((time) -> effects.contains("a" + time.toEpochMilli()));
         assertThat(effects).as("a call took effect twice").doesNotHaveDuplicates();
         assertThat(entries.stream().filter((entry) -> entry.endsWith("+")).toList()).as("state and SQL disagree")
             .isEqualTo(this.sqlRows.stream().filter((sql) -> sql.endsWith("+")).toList());
@@ -349,7 +349,8 @@ final class TransactionRun {
         }
 
         void wake() {
-            if (flush() && this.journal.alarm() instanceof Instant due) {
+            Instant due = flush() ? this.journal.alarm() : null;
+            if (due != null) {
                 execute(new Trigger.Alarm(due), "a" + due.toEpochMilli());
             }
         }

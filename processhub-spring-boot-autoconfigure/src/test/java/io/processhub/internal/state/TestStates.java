@@ -17,21 +17,19 @@ import io.processhub.support.MemoryStateStore;
 /** Creates the state objects of one instance of a child, without a hub. */
 public final class TestStates {
 
-    private static final Runnable NOTHING = () -> {
-    };
-
     private TestStates() {
     }
 
     public static HandoverBinding restore(ChildTypes.Instance bean, StateClaim claim, Checkpoints checkpoints,
             LeaseDeadline lease) throws InterruptedException {
-        ExecutionState owner = new ExecutionState(lease, Thread.currentThread(), NOTHING);
+        ExecutionState owner = new ExecutionState(lease, Thread.currentThread(), () -> {
+        });
         StateLoader loader = new StateLoader(claim, new StateLoader.Request("counter", false, false, false, 0),
                 checkpoints, owner, (_) -> {
                 });
         HandoverBinding binding = new HandoverBinding(
-                new StateBinding.Child("hub", claim.key(), "counter", checkpoints, NOTHING), loader.load(false), bean,
-                owner);
+                new StateBinding.Child("hub", claim.key(), "counter", checkpoints, () -> {
+                }), loader.load(false), bean, owner);
         binding.restore();
         return binding;
     }
@@ -40,9 +38,11 @@ public final class TestStates {
     public static Callee.Operations stateless(ChildKey key) {
         StateBinding binding = new StateBinding(new StateBinding.Child("hub", key, "test", new Checkpoints(
                 new StateSettings(new MemoryStateStore(), new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT)),
-                NOTHING));
+                () -> {
+                }));
         return new Callee.Operations(new ReplyGate(() -> binding, InstantSource.system(), false), (_) -> {
-        }, NOTHING, (_) -> {
+        }, () -> {
+        }, (_) -> {
         });
     }
 

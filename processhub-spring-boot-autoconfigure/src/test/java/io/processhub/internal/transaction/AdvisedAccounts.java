@@ -1,6 +1,8 @@
 package io.processhub.internal.transaction;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
@@ -8,10 +10,17 @@ import io.processhub.HubProcess;
 import io.processhub.State;
 import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
+import org.springframework.aop.Advisor;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 import org.springframework.context.event.EventListener;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
@@ -24,6 +33,23 @@ import org.springframework.transaction.annotation.Transactional;
 @EnableAsync(proxyTargetClass = true)
 @EnableResilientMethods(proxyTargetClass = true)
 public class AdvisedAccounts {
+
+    /**
+     * The aspects around {@link Api#execute}, by its script. They precede Spring's own
+     * advice.
+     */
+    static final Map<String, MethodInterceptor> ASPECTS = new ConcurrentHashMap<>();
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Advisor aspects() {
+        NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) (
+                call) -> ASPECTS.getOrDefault((String) call.getArguments()[0], MethodInvocation::proceed).invoke(call));
+        advisor.setMappedName("execute");
+        advisor.setClassFilter((type) -> type == Plain.class || type == InTransaction.class);
+        advisor.setOrder(0);
+        return advisor;
+    }
 
     /** The methods that have the advice of their type. */
     public interface Api {

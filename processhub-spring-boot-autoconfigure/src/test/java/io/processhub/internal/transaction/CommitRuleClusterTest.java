@@ -19,6 +19,7 @@ import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.internal.transaction.Combination.Fault;
 import io.processhub.support.Seeds;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -26,9 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.Assert;
@@ -251,6 +254,122 @@ class CommitRuleClusterTest {
         later.complete(account.call().plain(script((a) -> a.add(1))));
         assertThat(failure.join()).hasMessageContaining("State.update");
         account.assertState(1L);
+    }
+
+    private void sendThrough(MethodInterceptor aspect, Handle account, String script) {
+        AdvisedAccounts.ASPECTS.put(script, aspect);
+        this.cluster.hub()
+            .send(HubMessage.toChild(AdvisedAccounts.Api.class, account.id(), (api) -> api.execute(script)));
+        this.cluster.advanceUntil(() -> !account.inbox().contains("PENDING"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "none, false", "transactional, false", "transactional, true" })
+    void messageIsRetriedIfItsFailureIsHidden(String type, boolean rollbackOnly) {
+        Handle account = this.cluster.create(type);
+        AtomicInteger runs = new AtomicInteger();
+        sendThrough((call) -> {
+            var _ = catchThrowable(call::proceed);
+            return null;
+        }, account, script((a) -> {
+            a.add(runs.incrementAndGet());
+            if (runs.get() == 1) {
+                Assert.state(rollbackOnly, "once");
+                TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+            }
+        }));
+        account.assertState(2L);
+    }
+
+    @Test
+    void fallbackThatChangesTheChildCompletesTheMessage() {
+        Handle account = this.cluster.create("transactional");
+        sendThrough((call) -> {
+            assertThatThrownBy(call::proceed).hasMessage("always");
+            ((Accounts.Bean) call.getThis()).add(2);
+            return null;
+        }, account, script((a) -> {
+            a.add(1);
+            throw new IllegalStateException("always");
+        }));
+        account.assertState(2L);
+    }
+
+    @Test
+    void transactionOfAnAuditAspectDoesNotPreventARetry() {
+        Handle account = this.cluster.create("transactional");
+        AtomicInteger runs = new AtomicInteger();
+        sendThrough((call) -> {
+            Accounts.Bean bean = (Accounts.Bean) call.getThis();
+            bean.transaction(Propagation.REQUIRED, (_) -> bean.insert(runs.get()));
+            return call.proceed();
+        }, account, script((a) -> {
+            a.add(runs.incrementAndGet());
+            Assert.state(runs.get() > 1, "once");
+        }));
+        account.assertState(2L);
+        assertThat(account.rows()).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void messageThatFailsOnTheThreadOfAnAspectIsNotRepeated() {
+        Handle account = this.cluster.create("none");
+        sendThrough((call) -> {
+            throw CompletableFuture.supplyAsync(() -> catchThrowable(call::proceed), Thread::startVirtualThread).join();
+        }, account, script((a) -> {
+            a.state().update(Entries.NONE, (entries) -> {
+                entries.amounts().add(1L);
+                return entries;
+            });
+            throw new IllegalStateException("always");
+        }));
+        account.assertState(1L);
+        assertThat(account.inbox()).containsExactly("DEAD");
+    }
+
+    @Test
+    void keyCoversATransactionOnTheThreadOfTheResult() {
+        Handle account = this.cluster.create("none");
+        String fails = script((a) -> {
+            // Reading waits until the method has returned.
+            a.amounts();
+            a.transaction(Propagation.REQUIRED, (_) -> a.insert(1));
+            throw new IllegalStateException("always");
+        });
+        for (int i = 0; i < 2; i++) {
+            assertThatThrownBy(() -> account.keyed("key").later(NOTHING, fails).join())
+                .hasMessageContaining("after a commit");
+        }
+        assertThat(account.rows()).containsExactly(1L);
+    }
+
+    @Test
+    void keyOfTheDeletingCallOutlivesTheEntity() throws Refused {
+        Handle account = this.cluster.create("none");
+        String closes = script((a) -> {
+            a.insert(1);
+            account.delete();
+        });
+        for (int i = 0; i < 3; i++) {
+            account.keyed("close").transactional(closes);
+        }
+        assertThat(account.rows()).containsExactly(1L);
+    }
+
+    @Test
+    void messageThatReportsARollbackIsDelivered() {
+        Handle account = this.cluster.create("none");
+        assertThatThrownBy(() -> account.call().transactional(script((a) -> {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    a.hub().send(account.message((same) -> same.add(2)));
+                }
+            });
+            a.add(1);
+            throw new IllegalStateException("always");
+        }))).hasMessageContaining("always");
+        account.awaitState(2L);
     }
 
 }

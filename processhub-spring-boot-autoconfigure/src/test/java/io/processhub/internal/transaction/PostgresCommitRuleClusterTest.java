@@ -1,9 +1,14 @@
 package io.processhub.internal.transaction;
 
+import java.util.List;
+
 import io.processhub.support.LongRun;
 import io.processhub.support.PostgresServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("extended")
 class PostgresCommitRuleClusterTest extends CommitRuleClusterTest {
@@ -27,6 +32,19 @@ class PostgresCommitRuleClusterTest extends CommitRuleClusterTest {
         if (this.server != null) {
             super.stop();
             this.server.close();
+        }
+    }
+
+    @Test
+    void shorterIdleTimeoutOfTheApplicationStaysInForce() throws Accounts.Refused {
+        try (PostgresServer own = PostgresServer.startOrSkip();
+                AccountCluster strict = new AccountCluster(own.url(), List.of(Accounts.class, AdvisedAccounts.class),
+                        "spring.datasource.hikari.connection-init-sql=set idle_in_transaction_session_timeout = 9000")) {
+            strict.create("none")
+                .call()
+                .transactional(Accounts.script((a) -> assertThat(
+                        a.jdbc().queryForObject("show idle_in_transaction_session_timeout", String.class))
+                    .isEqualTo("9s")));
         }
     }
 

@@ -66,7 +66,7 @@ public final class JdbcChildTable implements ChildTable {
         return this.executor.execute((session) -> {
             Map<ChildKey, ChildRecord> found = new HashMap<>();
             for (List<ChildKey> part : session
-                .split(keys.stream().sorted(Comparator.comparing(ChildTable::bucketOf)).toList(), (_) -> 0)) {
+                .split(keys.stream().sorted(Comparator.comparingInt(ChildTable::bucketOf)).toList(), (_) -> 0)) {
                 session
                     .query(new Sql("select * from " + this.table + " where hub_id = ? and ", this.columns.hubId())
                         .in("bucket", part.stream().map(ChildTable::bucketOf).distinct().toList())
@@ -89,12 +89,10 @@ public final class JdbcChildTable implements ChildTable {
             // A stored tombstone can have a higher epoch than the one in memory.
             Map<ChildKey, ChildRecord> last = forgotten.isEmpty() ? Map.of()
                     : find(forgotten.stream().map(ChildRecord::key).toList());
-            save(bucket, written,
-                    forgotten.stream()
-                        .map((row) -> (last.get(row.key()) instanceof ChildRecord stored && stored.isRemoved()
-                                && stored.startId() == row.startId()) ? stored : row)
-                        .toList(),
-                    (stored, row) -> StartFencing.merge(stored, before.get(row.key()), row));
+            save(bucket, written, forgotten.stream().map((row) -> {
+                ChildRecord stored = last.getOrDefault(row.key(), row);
+                return (stored.isRemoved() && stored.startId() == row.startId()) ? stored : row;
+            }).toList(), (stored, row) -> StartFencing.merge(stored, before.get(row.key()), row));
         });
     }
 

@@ -196,9 +196,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
             Write write = commit.write();
             if (write != null) {
                 writes.add(write);
-                commit.attachments()
-                    .receipts()
-                    .forEach((key, receipt) -> receipts.put(new KeyId(write.key(), key), receipt));
+                receipts.putAll(keysOf(commit, write));
             }
             changes.addAll(commit.attachments().messages());
         }
@@ -213,11 +211,18 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 // gets another row.
                 if (commit.write() instanceof Replace write) {
                     this.keys.deleteAll(session, write.key());
+                    this.keys.put(session, keysOf(commit, write));
                 }
                 this.messages.deleteOwn(session, commit.child(), commit.write().key());
             }
         }
         return true;
+    }
+
+    private static Map<KeyId, Receipt> keysOf(Commit commit, Write write) {
+        Map<KeyId, Receipt> receipts = new LinkedHashMap<>();
+        commit.attachments().receipts().forEach((key, receipt) -> receipts.put(new KeyId(write.key(), key), receipt));
+        return receipts;
     }
 
     private static boolean writesKeysWithRows(SqlSession session, List<Commit> commits) {

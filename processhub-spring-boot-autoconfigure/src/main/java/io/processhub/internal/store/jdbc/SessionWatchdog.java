@@ -97,8 +97,8 @@ final class SessionWatchdog {
 
     private static long idOf(Connection physical) {
         for (String name : ID_METHODS) {
-            if (ClassUtils.getMethodIfAvailable(physical.getClass(), name) instanceof Method method
-                    && method.trySetAccessible()
+            Method method = ClassUtils.getMethodIfAvailable(physical.getClass(), name);
+            if (method != null && method.trySetAccessible()
                     && ReflectionUtils.invokeMethod(method, physical) instanceof Number id) {
                 return id.longValue();
             }
@@ -138,8 +138,11 @@ final class SessionWatchdog {
                 // A proxy such as PgBouncer gives the driver an ID of its own.
                 Connection reference = physical(session.connection());
                 String user = (idOf(reference) == own.getValue()) ? this.users.get(reference) : null;
-                old.forEach((watch) -> judge(watch, (watch.physical instanceof Connection physical && user != null
-                        && user.equals(this.users.get(physical))) ? idOf(physical) : -1, running));
+                for (Watch watch : old) {
+                    Connection physical = watch.physical;
+                    judge(watch, (physical != null && user != null && user.equals(this.users.get(physical)))
+                            ? idOf(physical) : -1, running);
+                }
             }
             return changed;
         });

@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.boot.convert.DurationStyle;
+
 /**
  * Executes statements on a borrowed connection, each in one round trip. Unless
  * {@link #begin} is called, the database commits each statement by itself, so a member
@@ -299,12 +301,21 @@ public final class SqlSession {
     void limitIdleTime(Duration limit) throws SQLException {
         if (this.dialect.isMySqlFamily()) {
             long seconds = limit.plusMillis(999).toSeconds();
-            run("set @processhub_wait = @@session.wait_timeout, @processhub_read = @@session.net_read_timeout, session wait_timeout = "
-                    + seconds + ", session net_read_timeout = " + seconds);
+            run("set @processhub_wait = @@session.wait_timeout, @processhub_read = @@session.net_read_timeout, session wait_timeout = cast(least(@@session.wait_timeout, "
+                    + seconds + ") as unsigned), session net_read_timeout = " + seconds);
             this.idleLimited = true;
         }
         else if (this.dialect == Dialect.POSTGRESQL) {
-            run(postgresIdleLimit(limit));
+            // A select would take the transaction's snapshot too early.
+            try (Statement statement = this.connection.createStatement()) {
+                statement.execute("show idle_in_transaction_session_timeout; " + postgresIdleLimit(limit));
+                ResultSet shown = statement.getResultSet();
+                Duration own = shown.next() ? DurationStyle.SIMPLE.parse(shown.getString(1).replace("min", "m"))
+                        : Duration.ZERO;
+                if (own.isPositive() && own.compareTo(limit) < 0) {
+                    statement.execute(postgresIdleLimit(own));
+                }
+            }
         }
         if (this.dialect != Dialect.H2) {
             this.idleLimit = new IdleLimit(limit, "transaction-idle-timeout", System.nanoTime());
