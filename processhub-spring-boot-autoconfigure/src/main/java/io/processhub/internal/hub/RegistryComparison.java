@@ -134,6 +134,10 @@ final class RegistryComparison {
             }
             else {
                 Optional.ofNullable(StartFencing.adoption(stored.get(key), known.get(key))).ifPresent(adopted::add);
+                ChildRecord replaced = known.get(key);
+                if (replaced != null && StartFencing.hasEnded(stored.get(key), replaced.startId(), replaced.epoch())) {
+                    this.states.deleteRow(key, replaced.startId());
+                }
             }
         }
         if (!lost.isEmpty()) {

@@ -12,9 +12,16 @@ import org.jspecify.annotations.Nullable;
  * Each start, and each new block of epochs, is stored before it is used, and a new start
  * takes its epoch from the clock. A member therefore knows a later block than the
  * database only if the database has lost commits. In every other disagreement, the member
- * is outdated.
+ * is outdated. A lost stop stays lost, because the child's state and rows have returned
+ * with its start.
  */
 public final class StartFencing {
+
+    /**
+     * The minimum step in the version that marks a record whose stop the database has
+     * lost.
+     */
+    public static final long REVIVAL = 1L << 32;
 
     private StartFencing() {
     }
@@ -24,7 +31,7 @@ public final class StartFencing {
      */
     public static boolean hasEnded(@Nullable ChildRecord stored, long startId, long epoch) {
         return stored != null && ((stored.startId() == startId) ? stored.isRemoved()
-                : DurableRecords.block(stored.epoch()) >= DurableRecords.block(epoch));
+                : !stored.isRemoved() || DurableRecords.block(stored.epoch()) >= DurableRecords.block(epoch));
     }
 
     /**
@@ -39,9 +46,8 @@ public final class StartFencing {
         }
         if (stored.startId() != after.startId()) {
             boolean newStart = stored.isRemoved() && (before == null || before.startId() != after.startId());
-            boolean stopWasLost = before != null && (before.isRemoved() || before.startId() != stored.startId())
-                    && lacks(stored, before);
-            return (after.epoch() > stored.epoch() && (newStart || stopWasLost)) ? after
+
+            return (after.epoch() > stored.epoch() && (newStart || stored.isRemoved() && lacks(stored, before))) ? after
                     : after.isRemoved() && stored.isRemoved() ? stored : null;
         }
         ChildRecord latest = after.withLaterSpecOf(stored);
@@ -57,10 +63,9 @@ public final class StartFencing {
         if (known == null || !DurableRecords.isDurable(known) || hasEnded(stored, known.startId(), known.epoch())) {
             return false;
         }
-        return (stored == null) ? !known.isRemoved()
-                : known.isRemoved() || known.withLaterSpecOf(stored) == known
-                        && (DurableRecords.block(known.epoch()) > DurableRecords.block(stored.epoch())
-                                || stored.withLaterSpecOf(known) != stored);
+        return !known.isRemoved() && (stored == null || known.withLaterSpecOf(stored) == known
+                && (DurableRecords.block(known.epoch()) > DurableRecords.block(stored.epoch())
+                        || stored.withLaterSpecOf(known) != stored));
     }
 
     /**
@@ -72,9 +77,10 @@ public final class StartFencing {
                 || known != null && !DurableRecords.isDurable(known) || lacks(stored, known)) {
             return null;
         }
-        if (known == null || hasEnded(stored, known.startId(), known.epoch())) {
+        if (known == null || known.isRemoved() || hasEnded(stored, known.startId(), known.epoch())) {
             ChildRecord latest = (known != null && known.isNewerThan(stored)) ? known : stored;
-            return new RegistryCommand.Restore(copy(stored, latest.epoch(), latest.version() + RegistryCommand.UNSEEN),
+            long step = (latest == known && !stored.isRemoved()) ? 2 * REVIVAL : RegistryCommand.UNSEEN;
+            return new RegistryCommand.Restore(copy(stored, latest.epoch(), latest.version() + step),
                     DurableRecords.nextEpoch(stored, 0));
         }
         if (stored.revision() > known.revision() && !known.withOwnPause(stored.spec()).equals(known.spec())) {

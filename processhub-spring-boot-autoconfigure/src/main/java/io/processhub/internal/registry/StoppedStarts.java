@@ -14,6 +14,7 @@ import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.protocol.StartFencing;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +43,7 @@ public final class StoppedStarts {
 
     }
 
-    private record Stop(long time, Ending ending) {
+    private record Stop(long time, long version, Ending ending) {
     }
 
     StoppedStarts(BooleanSupplier quorumRequired) {
@@ -60,7 +61,8 @@ public final class StoppedStarts {
                 .map(ChildEnding::by)
                 .map(Ending::stoppedBy)
                 .filter((ending) -> !ending.isAutomatic())
-                .ifPresent((ending) -> this.stops.put(new Start(old), new Stop(old.removedAt(), ending)));
+                .ifPresent(
+                        (ending) -> this.stops.put(new Start(old), new Stop(old.removedAt(), old.version(), ending)));
             if (this.stops.size() > MAX_STOPS) {
                 this.stops.pollFirstEntry();
             }
@@ -79,7 +81,8 @@ public final class StoppedStarts {
      */
     private @Nullable Stop stopOf(ChildRecord row) {
         Stop stop = this.stops.isEmpty() ? null : this.stops.get(new Start(row));
-        return (stop != null && (!row.isRemoved() || row.removedAt() == stop.time())) ? stop : null;
+        return (stop != null && row.version() - stop.version() < StartFencing.REVIVAL
+                && (!row.isRemoved() || row.removedAt() == stop.time())) ? stop : null;
     }
 
     /**

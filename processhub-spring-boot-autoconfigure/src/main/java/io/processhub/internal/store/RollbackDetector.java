@@ -96,6 +96,11 @@ public final class RollbackDetector {
         }
     }
 
+    /** Record that the row of a stopped child must stay absent. */
+    void deleted(ChildKey row) {
+        confirmed(row, new StoredState(0, Long.MAX_VALUE, 0, null), true);
+    }
+
     private synchronized List<Sample> samples() {
         return Stream.concat(this.writes.stream(), this.loads.stream()).toList();
     }
@@ -128,7 +133,8 @@ public final class RollbackDetector {
             Finding worst = Finding.INTACT;
             for (Sample sample : checked) {
                 Entry row = rows.get(sample.row());
-                if (row == null || row.epoch() != sample.epoch() || row.version() < sample.version()) {
+                if ((row == null) ? sample.epoch() != Long.MAX_VALUE
+                        : row.epoch() != sample.epoch() || row.version() < sample.version()) {
                     obsolete.add(sample);
                     worst = (worst == Finding.LOST) ? worst : worse(worst, judge(sample, row));
                 }

@@ -129,6 +129,8 @@ public final class StateRows {
                 .toList();
         }
         while (!commits.isEmpty() && !Objects.requireNonNull(this.database).commit(commits));
+        commits.forEach((commit) -> Objects.requireNonNull(this.rollbacks)
+            .deleted(Objects.requireNonNull(commit.write()).key()));
         return Map.of();
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
+import io.processhub.ChildSpec;
 import io.processhub.StateLostEvent;
 import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.hub.LocalHub;
@@ -58,6 +59,14 @@ class DatabaseFailoverClusterTest {
             Queue<StateLostEvent> losses = cluster.recordLosses();
             server.restore();
             await().until(() -> !losses.isEmpty());
+
+            // A backup can undo a stop, even if nothing else was written.
+            Handle stopped = cluster.create("ordinary");
+            book(stopped, 1);
+            server.backUp();
+            cluster.hub().stop(stopped.id()).join().orThrow();
+            server.restore();
+            await().ignoreExceptions().untilAsserted(() -> assertThat(stopped.call().amounts()).containsExactly(1L));
         }
     }
 
@@ -96,7 +105,8 @@ class DatabaseFailoverClusterTest {
         Handle read = cluster.create("durable");
         Handle receiver = cluster.create("durable");
         Handle stopped = cluster.create("ordinary");
-        List<Handle> all = Stream.concat(written.stream(), Stream.of(read, receiver)).toList();
+        Handle restarted = cluster.create("ordinary");
+        List<Handle> all = Stream.concat(written.stream(), Stream.of(read, receiver, stopped, restarted)).toList();
         all.forEach((account) -> book(account, 1));
         cluster.hub().send(receiver.message((a) -> a.add(7)).after(Duration.ofSeconds(1)));
         AtomicReference<List<Long>> watched = new AtomicReference<>();
@@ -108,6 +118,9 @@ class DatabaseFailoverClusterTest {
         Handle started = cluster.create("ordinary");
         book(started, 2);
         cluster.hub().stop(stopped.id()).join().orThrow();
+        cluster.hub().stop(restarted.id()).join().orThrow();
+        cluster.hub().start(ChildSpec.of(restarted.id(), "ordinary", null)).join().orThrow();
+        book(restarted, 4);
         await().untilAsserted(() -> assertThat(watched.get()).containsExactly(1L, 2L));
         long epoch = epochOf(read);
         assertThat(losses).isEmpty();
@@ -125,8 +138,13 @@ class DatabaseFailoverClusterTest {
             assertThat(started.call().amounts()).isEmpty();
             assertThat(cluster.jdbc()
                 .queryForList("select child_key from PROCESSHUB_CHILD where removed_at = 0", String.class))
-                .contains(started.id())
-                .doesNotContain(stopped.id());
+                .contains(started.id());
+            for (Handle revived : List.of(stopped, restarted)) {
+                assertThat(revived.call().amounts()).isEqualTo(revived.rows()).containsExactly(1L);
+                assertThat(cluster.jdbc()
+                    .queryForList("select epoch from PROCESSHUB_ENTITY where child_key like ?", "%/" + revived.id()))
+                    .hasSize(1);
+            }
         });
         assertThat(epochOf(read)).isGreaterThan(epoch);
         assertThat(losses).as("one report by each member that shows the loss in its health")

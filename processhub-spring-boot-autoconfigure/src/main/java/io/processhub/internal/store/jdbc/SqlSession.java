@@ -328,9 +328,9 @@ public final class SqlSession {
         if (limit == null || System.nanoTime() - limit.since() < limit.duration().toNanos() || isConnected()) {
             return null;
         }
-        return "The database closed the connection of a child's transaction, probably because it was idle for "
+        return "A child's transaction lost its connection. Unless the database failed, it ended the transaction for being idle for "
                 + limit.duration().toMillis() + " ms (processhub.durability." + limit.property()
-                + "). Wait for other systems outside the transaction, or raise that property.";
+                + "). In that case, wait for other systems outside the transaction, or raise that property.";
     }
 
     private boolean isConnected() {
