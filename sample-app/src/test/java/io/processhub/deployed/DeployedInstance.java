@@ -124,7 +124,9 @@ public final class DeployedInstance {
     record Job(ProcessHubTemplate hub) implements CommandLineRunner {
 
         @Override
-        public void run(String... arguments) {
+        public void run(String... arguments) throws IOException {
+            // Hazelcast starts another thread when a connection closes.
+            new Socket(this.hub.localMember().name().replace(":5701", ""), 5701).close();
             this.hub.entity(AccountApi.class, "job").deposit("job-call");
             this.hub.send(AccountApi.class, "job", (account) -> account.deposit("job-message"));
         }

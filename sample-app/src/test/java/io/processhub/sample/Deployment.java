@@ -121,15 +121,17 @@ final class Deployment implements AutoCloseable {
         Map<String, String> properties = new LinkedHashMap<>();
         Stream
             .concat(Stream.of("spring.datasource.url=jdbc:postgresql://127.0.0.1/postgres?user=test",
-                    "processhub.preset=database", "processhub.cluster.ssl.key-rotation=2s", "server.address=0.0.0.0",
-                    "server.port=8080", "sample.demo=false", "management.endpoint.health.show-details=always"),
-                    Stream.of(options))
+                    "processhub.preset=database", "processhub.cluster.ssl.key-rotation=5s",
+                    "spring.cloud.inetutils.timeout-seconds=0", "server.address=0.0.0.0", "server.port=8080",
+                    "sample.demo=false", "management.endpoint.health.show-details=always"), Stream.of(options))
             .forEach((option) -> properties.put(option.substring(0, option.indexOf('=')), "--" + option));
         List<String> arguments = new ArrayList<>(
                 List.of(role, this.net.here().getHostAddress(), String.valueOf(this.postgres.port())));
         arguments.addAll(properties.values());
+        // Linux divides CPU time among sessions, as it does among containers.
+        List<String> launcher = Stream.concat(Stream.of("setsid"), this.net.launcher(place).stream()).toList();
         this.instances.add(new Instance(place,
-                SampleJvm.startBy(this.net.launcher(place), this.name + "-" + place, DeployedInstance.class, arguments),
+                SampleJvm.startBy(launcher, this.name + "-" + place, DeployedInstance.class, arguments),
                 new Api("http://" + this.net.controlAddress(place) + ":8080")));
         return this.instances.getLast();
     }

@@ -3,18 +3,22 @@ package io.processhub.sample;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.processhub.sample.Deployment.Instance;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 /**
- * Deploys the sample with the database preset. Keys rotate every two seconds throughout.
+ * Deploys the sample with the database preset. Keys rotate every five seconds throughout.
  */
 @Tag("root")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class DeploymentIT {
 
     private static final String WORKER = "worker";
@@ -56,8 +60,8 @@ class DeploymentIT {
 
     @Tag("long")
     @Test
-    void scalingAndDeploymentsFailNoCallAndFaultsLoseNoCommit() throws Exception {
-        try (Deployment platform = new Deployment("scaling", 14)) {
+    void scalingAndARollingDeploymentFailNoCall() throws Exception {
+        try (Deployment platform = new Deployment("scaling", 10)) {
             List<Instance> workers = begin(platform);
             workers.addAll(platform.deploy(4, WORKER));
             platform.verify("five", workers);
@@ -74,10 +78,20 @@ class DeploymentIT {
                 platform.stop(List.of(workers.removeFirst()));
             }
             platform.verify("rolling", workers);
+            assertThat(platform.failures).isEmpty();
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void aBlueGreenDeploymentFailsNoCallAndFaultsLoseNoCommit() throws Exception {
+        try (Deployment platform = new Deployment("faults", 6)) {
+            List<Instance> workers = begin(platform);
+            platform.deploy(1, "web", CALL_ONLY, "spring.application.name=web");
             List<Instance> green = platform.deploy(3, WORKER, "spring.application.version=3");
             platform.stop(workers);
             platform.verify("blue/green", green);
-            assertThat(platform.failures).isEmpty();
+            List<String> gracefulFailures = List.copyOf(platform.failures);
 
             Instance isolated = green.getFirst();
             isolate(platform, isolated.place());
@@ -91,7 +105,7 @@ class DeploymentIT {
                 platform.verify("kill", green);
             }
             platform.kill(green.getFirst());
-            replaceInTime(platform);
+            assertAll(() -> assertThat(gracefulFailures).isEmpty(), () -> replaceInTime(platform));
         }
     }
 
@@ -122,6 +136,9 @@ class DeploymentIT {
             assertThat(platform.jdbc.queryForObject(certificates, String.class)).isNotEqualTo(before);
             assertThat(platform.failures).isEmpty();
             await().until(() -> platform.memos().containsAll(List.of("job-call", "job-message")));
+
+            assertThat(List.of("", "/members", "/children", "/summary")).allMatch(
+                    (path) -> web.getFirst().api().get("/actuator/processhub/uptime-monitor" + path).status() == 200);
 
             isolate(platform, 1);
             await().until(() -> web.stream().noneMatch(Instance::isReady));

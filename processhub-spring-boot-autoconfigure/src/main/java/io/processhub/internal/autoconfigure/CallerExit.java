@@ -2,6 +2,7 @@ package io.processhub.internal.autoconfigure;
 
 import java.util.stream.Stream;
 
+import com.hazelcast.core.Hazelcast;
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
@@ -50,10 +51,16 @@ record CallerExit(ConfigurableApplicationContext context) implements Application
         return Stream.generate(Thread::getAllStackTraces)
             .limit(2)
             .flatMap((threads) -> threads.keySet().stream())
-            .filter((thread) -> !thread.isDaemon() && !thread.getName().startsWith("hz.")
+            .filter((thread) -> !thread.isDaemon() && !isHazelcasts(thread)
                     && !thread.getName().equals("DestroyJavaVM"))
             .findAny()
             .orElse(null);
+    }
+
+    private static boolean isHazelcasts(Thread thread) {
+        return thread.getName().startsWith("hz.") || Hazelcast.getAllHazelcastInstances()
+            .stream()
+            .anyMatch((instance) -> thread.getName().startsWith(instance.getName() + "-"));
     }
 
 }

@@ -1,5 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -10,6 +11,7 @@ import io.processhub.internal.hazelcast.DatabaseDirectory;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,8 @@ import org.springframework.context.SmartLifecycle;
  * cut off later.
  */
 final class ClusterReadiness implements SmartLifecycle {
+
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(15);
 
     private final @Nullable DatabaseDirectory directory;
 
@@ -64,6 +68,9 @@ final class ClusterReadiness implements SmartLifecycle {
                         : members.isIsolated())) {
                 Thread.sleep(50);
             }
+            // The first calls would otherwise wait for that load, and might time out.
+            Polling.await(() -> hubs.stream().filter(LocalHub::isAlive).allMatch(LocalHub::hasLoadedRegistry),
+                    LOAD_TIMEOUT);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

@@ -480,6 +480,14 @@ public final class LocalHub implements Hub {
         return (workers != null) ? workers.quorum() : this.run.coordinator().quorum();
     }
 
+    /**
+     * Return whether this member has loaded its part of the registry map, if it stores
+     * one.
+     */
+    public boolean hasLoadedRegistry() {
+        return isCallOnly() || this.run.coordinator().registry().synchronizer().hasScanned();
+    }
+
     /** Return whether this member only calls the children of other members. */
     public boolean isCallOnly() {
         return this.cluster.isCallOnly();

@@ -268,7 +268,8 @@ final class Arbitration implements VoterSetManager {
     }
 
     private void warnUnreachableVoters(ArbiterRecord last) {
-        if (!this.warned && isOver(this.outsideSince, WARNING_DELAY.plus(last.timeout()))) {
+        if (!this.warned && !last.voterSet().hasVoter(this.member.self())
+                && isOver(this.outsideSince, WARNING_DELAY.plus(last.timeout()))) {
             this.warned = true;
             this.member.warn("This member cannot reach any voter that the arbiter database lists: "
                     + LiveVoterSelector.voters(last.voterSet()).keySet()

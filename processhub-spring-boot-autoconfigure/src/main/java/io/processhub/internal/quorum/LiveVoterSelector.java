@@ -155,7 +155,11 @@ final class LiveVoterSelector {
         });
         if (chosen.keySet().containsAll(voters.keySet()) && !hasLostVoter() && !isOutnumbered()
                 && managesVoterSet(answering)) {
-            joiningMembers(present).forEach((newcomer) -> chosen.put(newcomer, next));
+            // No lease is renewed until each new voter has read the grants, so do not add
+            // more in the meantime.
+            if (present.voters().size() == 1 || this.lease.isConfirmedByAll(present)) {
+                joiningMembers(present).forEach((newcomer) -> chosen.put(newcomer, next));
+            }
             removeLeaving(chosen);
         }
         scheduleCheck(chosen.keySet());

@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
+import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
@@ -206,7 +207,13 @@ public final class QuorumStatus {
                 && (this.awakeSince.isAfter(leaseAgo) || LiveVoterSelector.voters(voterSet)
                     .keySet()
                     .stream()
-                    .allMatch((voter) -> this.lease.lastResponse(voter).isAfter(leaseAgo.minus(duration))));
+                    .allMatch((voter) -> lastContact(voter).isAfter(leaseAgo.minus(duration))));
+    }
+
+    /** A voter that has just been added responds only after it has read the grants. */
+    private Instant lastContact(MemberId voter) {
+        Instant response = this.lease.lastResponse(voter);
+        return response.equals(Instant.MIN) ? this.voting.adoptedAt() : response;
     }
 
     private void publish() {

@@ -55,7 +55,7 @@ class SeveralHubsFailureClusterTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`',
             textBlock = """
-                    processhub.hubs.prices.lease-durration | 1s | There is no setting 'lease-durration' here (expected: enabled, hub-id, | did you mean 'lease-duration'?
+                    processhub.hubs.prices.lease-durration | 1s | There is no setting 'lease-durration' here (expected: enabled, preset, hub-id, | did you mean 'lease-duration'?
                     processhub.hubs.prices.restart.with-in.x | 1s | There is no such hub setting | processhub.hubs.prices.restart.with-in.x
                     processhub.hubs.prices.restart.withn | 1s | There is no setting 'withn' here (expected: mode, max-restarts, within, escalate, backoff, crash-window) | did you mean 'within'?
                     processhub.hubs.prices.children[0].tpye | x | There is no setting 'tpye' here | did you mean 'type'?

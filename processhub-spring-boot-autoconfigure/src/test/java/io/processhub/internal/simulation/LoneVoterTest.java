@@ -2,7 +2,9 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 
+import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +73,30 @@ class LoneVoterTest {
         LoneVoterArbiter arbiter = new LoneVoterArbiter(Duration.ofSeconds(15), Duration.ofSeconds(5));
         assertThat(Seeds.sum(10, (seed) -> Chaos.fightWithArbiter(seed, arbiter))).isPositive();
         assertThat(Seeds.sum(2, (seed) -> Chaos.failingOver(seed, arbiter))).isPositive();
+    }
+
+    /**
+     * Members that have just started are short of CPU time, and take long to read the
+     * grants.
+     */
+    @Test
+    void aSeriesOfSlowNewMembersDoesNotCostTheQuorum() {
+        // The seeds are fixed, because a member that is slow enough is still evicted.
+        LongStream.range(0, 12).forEach((seed) -> {
+            ScenarioCluster stage = alone(seed);
+            stage.simulation()
+                .network()
+                .delayRule((_, _, message) -> stage.simulation()
+                    .scheduler()
+                    .millis(0, (message instanceof VotingMessage) ? 350 : 1));
+            for (int i = 0; i < 4; i++) {
+                stage.simulation().join();
+                assertThat(stage.advanceUntil(900, () -> !stage.a().quorum().held())).isFalse();
+            }
+            assertThat(stage.advanceUntil(8000, () -> !stage.a().quorum().held())).isFalse();
+            stage.simulation().network().delayRule((_, _, _) -> Duration.ZERO);
+            stage.await("five voters", () -> stage.a().quorum().required() == 5);
+        });
     }
 
 }
