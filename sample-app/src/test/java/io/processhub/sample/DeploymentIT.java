@@ -192,6 +192,22 @@ class DeploymentIT {
         }
     }
 
+    @Tag("long")
+    @Test
+    void aPartitionBetweenWorkersIsResolvedIfTheOldestMemberOnlyCalls() throws Exception {
+        try (Deployment platform = new Deployment("oldest-caller", 3)) {
+            platform.deploy(1, "web", CALL_ONLY, "spring.application.name=web");
+            List<Instance> workers = platform.deploy(2, WORKER);
+            platform.addMonitors(workers.getFirst());
+            platform.verify("two", workers);
+            new Links(platform.net).cut(Links.Route.between(List.of(List.of(2), List.of(3))), Links.BlockMode.DROP);
+            await().until(() -> !workers.stream().allMatch(Instance::isReady));
+            platform.awaitMonitors();
+            new Links(platform.net).heal();
+            platform.verify("healed", workers);
+        }
+    }
+
     /** This also shows that the capture finds arguments that are not encrypted. */
     @Tag("long")
     @Test

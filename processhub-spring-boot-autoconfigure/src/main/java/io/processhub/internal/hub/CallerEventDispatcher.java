@@ -35,7 +35,11 @@ record CallerEventDispatcher(HubRun run, WorkerView workers, Cluster cluster) im
                 }
                 this.workers.receive(status);
             }
-            case VotingMessage.RemovalRequest request -> this.cluster.remove(request.node());
+            case VotingMessage.RemovalRequest request -> {
+                if (this.workers.servesWithout(request.node())) {
+                    this.cluster.remove(request.node());
+                }
+            }
             default -> {
                 // Only coordinators need the other messages.
             }

@@ -187,6 +187,12 @@ final class WorkerView implements Runnable {
             .toList();
     }
 
+    /** Return whether other workers have the quorum that a node lacks. */
+    boolean servesWithout(String node) {
+        List<Member> current = this.serving;
+        return !current.isEmpty() && current.stream().noneMatch((worker) -> worker.node().equals(node));
+    }
+
     boolean hasMetWorker() {
         return !this.catalog.isEmpty();
     }

@@ -34,6 +34,9 @@ public final class RollbackDetector {
      */
     static final UUID REMOVAL = new UUID(0, 0);
 
+    /** The version in the sample of a removed row. */
+    private static final long DELETED = Long.MAX_VALUE;
+
     private static final int RETAINED = 16;
 
     private static final int MAX_SAMPLES = 1000;
@@ -96,9 +99,9 @@ public final class RollbackDetector {
         }
     }
 
-    /** Record that the row of a stopped child must stay absent. */
-    void deleted(ChildKey row) {
-        confirmed(row, new StoredState(0, Long.MAX_VALUE, 0, null), true);
+    /** Record that a row must not return with the given epoch or an earlier one. */
+    void deleted(ChildKey row, long epoch) {
+        confirmed(row, new StoredState(0, epoch, DELETED, null), true);
     }
 
     private synchronized List<Sample> samples() {
@@ -133,7 +136,7 @@ public final class RollbackDetector {
             Finding worst = Finding.INTACT;
             for (Sample sample : checked) {
                 Entry row = rows.get(sample.row());
-                if ((row == null) ? sample.epoch() != Long.MAX_VALUE
+                if ((row == null) ? sample.version() != DELETED
                         : row.epoch() != sample.epoch() || row.version() < sample.version()) {
                     obsolete.add(sample);
                     worst = (worst == Finding.LOST) ? worst : worse(worst, judge(sample, row));
@@ -161,7 +164,9 @@ public final class RollbackDetector {
             .anyMatch((removal) -> removal.arguments() >= sample.epoch())) {
             return Finding.INTACT;
         }
-        return (sample.written() && row != null || sample
+        // The removal of an empty row is no loss, unlike the stop of its child.
+        boolean cleanup = sample.version() == DELETED && sample.epoch() != Long.MAX_VALUE;
+        return (sample.written() && !cleanup && row != null || sample
             .content() != hash(StateRows.stateOf(this.entities.read(List.of(sample.row())).get(sample.row()))))
                     ? Finding.LOST : Finding.OUTDATED;
     }

@@ -130,7 +130,7 @@ public final class StateRows {
         }
         while (!commits.isEmpty() && !Objects.requireNonNull(this.database).commit(commits));
         commits.forEach((commit) -> Objects.requireNonNull(this.rollbacks)
-            .deleted(Objects.requireNonNull(commit.write()).key()));
+            .deleted(Objects.requireNonNull(commit.write()).key(), Long.MAX_VALUE));
         return Map.of();
     }
 
@@ -354,9 +354,9 @@ public final class StateRows {
             // Other members may be looking for a row that has been written. If its
             // condition fails, the row stays until the next sweep.
             List<Delete> written = deletes.stream().filter((row) -> (int) row.expected().minVersion() != 0).toList();
-            if (writes.removeAll(written)) {
-                Objects.requireNonNull(this.database)
-                    .commit(written.stream().map((row) -> removal(null, row)).toList());
+            if (writes.removeAll(written) && Objects.requireNonNull(this.database)
+                .commit(written.stream().map((row) -> removal(null, row)).toList())) {
+                written.forEach((row) -> detector.deleted(row.key(), row.expected().epoch()));
             }
         }
         Set<ChildKey> applied = store.write(writes);

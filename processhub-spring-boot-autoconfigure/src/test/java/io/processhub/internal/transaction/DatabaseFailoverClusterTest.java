@@ -71,6 +71,27 @@ class DatabaseFailoverClusterTest {
     }
 
     @Test
+    void lostDeletionIsReportedAndReadOnlyConnectionsAreReplaced() throws Throwable {
+        try (PostgresServer server = PostgresServer.startOrSkip();
+                AccountCluster cluster = new AccountCluster(server.url(),
+                        "spring.datasource.hikari.maximum-pool-size=1")) {
+            Queue<StateLostEvent> losses = cluster.recordLosses();
+            Handle account = cluster.create("durable");
+            book(account, 1);
+            server.backUp();
+            account.delete();
+            await().until(() -> cluster.jdbc().queryForList("select epoch from PROCESSHUB_ENTITY").isEmpty());
+            assertThat(losses).isEmpty();
+            server.restore();
+            await().until(() -> !losses.isEmpty());
+
+            account.call().plain(script((a) -> a.jdbc().execute("set default_transaction_read_only = on")));
+            book(account, 2);
+            account.assertBooked(1L, 2L);
+        }
+    }
+
+    @Test
     void mariaDbIsRestoredAndLosesConnections() throws Throwable {
         try (MariaDbServer server = MariaDbServer.startOrSkip();
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(server.url());

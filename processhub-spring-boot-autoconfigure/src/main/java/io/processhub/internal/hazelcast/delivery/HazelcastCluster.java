@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +17,6 @@ import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
-import io.processhub.MemberId;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.bridge.Receipts;
@@ -186,7 +186,22 @@ public final class HazelcastCluster implements Cluster {
     public void send(Map<String, List<Message>> mail) {
         IdentityHashMap<Message, Parcel> parcels = new IdentityHashMap<>();
         mail.forEach((node, messages) -> post(node,
-                messages.stream().map((message) -> parcels.computeIfAbsent(message, Parcel::new)).toList()));
+                messages.stream()
+                    .filter((message) -> !sendToCallOnlyMaster(message))
+                    .map((message) -> parcels.computeIfAbsent(message, Parcel::new))
+                    .toList()));
+    }
+
+    /**
+     * Only Hazelcast's oldest member can remove a node, and coordinators do not see it if
+     * it only calls.
+     */
+    private boolean sendToCallOnlyMaster(Message message) {
+        Optional<Member> master = (message instanceof VotingMessage.RemovalRequest)
+                ? this.hazelcast.getCluster().getMembers().stream().findFirst().filter(HazelcastCluster::isCallOnly)
+                : Optional.empty();
+        master.ifPresent((oldest) -> send(oldest.getUuid().toString(), message));
+        return master.isPresent();
     }
 
     @Override
@@ -209,7 +224,7 @@ public final class HazelcastCluster implements Cluster {
                 // have arrived.
                 undelivered(parcels);
             }
-            else {
+            else if (!parcels.isEmpty()) {
                 this.queues.computeIfAbsent(node, (id) -> DeliveryQueues.to(id, new Link(id))).send(parcels);
             }
         }
@@ -221,12 +236,7 @@ public final class HazelcastCluster implements Cluster {
     @Override
     public void remove(String node) {
         Member member = member(node);
-        Member master = this.hazelcast.getCluster().getMembers().iterator().next();
-        if (isCallOnly(master) && !master.localMember()) {
-            // Only Hazelcast's oldest member can remove a node.
-            send(master.getUuid().toString(), new VotingMessage.RemovalRequest(new MemberId(node), node));
-        }
-        else if (member != null) {
+        if (member != null) {
             MemberNode.of(this.hazelcast).suspect(member, "too few members can reach it");
         }
     }

@@ -373,6 +373,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
             String exceeded = this.session.exceededIdleLimit();
             try {
                 this.session.restoreIdleTime();
+                this.session.abortIfReadOnly();
             }
             catch (SQLException ex) {
                 log.debug("Failed to restore the idle timeout of a broken connection.", ex);

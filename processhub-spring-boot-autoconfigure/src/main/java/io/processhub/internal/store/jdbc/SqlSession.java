@@ -61,6 +61,8 @@ public final class SqlSession {
 
     private boolean idleLimited;
 
+    private boolean readOnly;
+
     private boolean ending;
 
     /** The idle timeout that the database has confirmed last. */
@@ -308,10 +310,14 @@ public final class SqlSession {
         else if (this.dialect == Dialect.POSTGRESQL) {
             // A select would take the transaction's snapshot too early.
             try (Statement statement = this.connection.createStatement()) {
-                statement.execute("show idle_in_transaction_session_timeout; " + postgresIdleLimit(limit));
+                statement.execute("show idle_in_transaction_session_timeout; show transaction_read_only; "
+                        + postgresIdleLimit(limit));
                 ResultSet shown = statement.getResultSet();
                 Duration own = shown.next() ? DurationStyle.SIMPLE.parse(shown.getString(1).replace("min", "m"))
                         : Duration.ZERO;
+                statement.getMoreResults();
+                shown = statement.getResultSet();
+                this.readOnly = shown.next() && shown.getBoolean(1);
                 if (own.isPositive() && own.compareTo(limit) < 0) {
                     statement.execute(postgresIdleLimit(own));
                 }
@@ -344,6 +350,16 @@ public final class SqlSession {
 
     private static String postgresIdleLimit(Duration limit) {
         return "set local idle_in_transaction_session_timeout = " + limit.toMillis();
+    }
+
+    /**
+     * A pool would otherwise keep a connection that it made to the replica during a
+     * failover.
+     */
+    void abortIfReadOnly() throws SQLException {
+        if (this.readOnly) {
+            this.connection.abort(Runnable::run);
+        }
     }
 
     void restoreIdleTime() throws SQLException {
