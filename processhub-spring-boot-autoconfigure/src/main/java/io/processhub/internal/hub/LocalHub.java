@@ -493,6 +493,14 @@ public final class LocalHub implements Hub {
         return this.cluster.isCallOnly();
     }
 
+    /**
+     * Return whether this member is rejoining its cluster, which lasts while it reaches
+     * only some members.
+     */
+    public boolean isMerging() {
+        return this.cluster.isMerging();
+    }
+
     @Override
     public List<String> differingSettings() {
         return this.run.coordinator().effectiveSettings().differences();
