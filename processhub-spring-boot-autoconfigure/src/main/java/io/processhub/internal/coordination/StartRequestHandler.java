@@ -327,9 +327,10 @@ final class StartRequestHandler {
             this.calls.restore(row);
             return true;
         }
-        if (row == null && !this.firstSync.isComplete() && !ChildTraits.of(order.spec.key()).startsOnDemand()) {
+        if (row == null && !this.firstSync.isComplete() && !this.quorum.voting().isRequired()
+                && !ChildTraits.of(order.spec.key()).startsOnDemand()) {
             // The map may have lost the record, and a second start would replace the
-            // state of the running child.
+            // state of the running child. With a quorum, the child's grant prevents that.
             this.member.later(SYNC_POLL, () -> up(order.spec.key()));
             return false;
         }

@@ -65,6 +65,12 @@ final class SimClient {
     /** The last acknowledged pause or resume of each child. */
     private final Map<ChildKey, Pause> pauses = new HashMap<>();
 
+    /**
+     * The start that each request concerns. A child can be stopped and started again
+     * while the request waits for others.
+     */
+    private final Map<ChildKey, Long> startsToPause = new HashMap<>();
+
     private @Nullable UpdateResult lastPause;
 
     private int lastChange;
@@ -197,6 +203,8 @@ final class SimClient {
         Set<ChildKey> free = new TreeSet<>(keys);
         this.pausing.values().forEach((pending) -> pending.keys().forEach(free::remove));
         free.forEach(this.pauses::remove);
+        free.forEach((key) -> this.startsToPause.compute(key,
+                (_, _) -> node.view().find(key).map(ChildRecord::startId).orElse(null)));
         this.lastPause = null;
         var request = new CoordinatorInput.SetPaused(++this.requests, List.copyOf(free), paused,
                 Duration.ofSeconds(10));
@@ -232,7 +240,7 @@ final class SimClient {
                 this.changes.put(key, new Change(row.startId(), number(row)));
             }
             else {
-                this.pauses.put(key, new Pause(row.startId(), pause.paused()));
+                this.pauses.put(key, new Pause(this.startsToPause.getOrDefault(key, row.startId()), pause.paused()));
             }
         });
     }
