@@ -2,7 +2,6 @@ package io.processhub.internal.autoconfigure;
 
 import java.time.Duration;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -59,8 +58,6 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
                     "The cluster is formed through the database (processhub.preset, cluster.join.mode or cluster.ssl.generate-keys), but the application has no DataSource, or several.",
                     "Add org.springframework.boot:spring-boot-starter-jdbc and a driver, and set spring.datasource.url. Of several DataSources, mark one with @Primary or @ProcessHubDataSource.");
         }
-        Stream.of(beans.getBeanNamesForType(DataSource.class))
-            .forEach((name) -> beans.registerDependentBean(name, BEAN_NAME));
         DurabilityProperties durability = properties.durability();
         ClusterSchema schema = new ClusterSchema(database,
                 PropertyValidation.under(DurableDatabase.PREFIX, durability::toTables));

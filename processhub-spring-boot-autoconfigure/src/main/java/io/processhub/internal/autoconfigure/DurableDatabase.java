@@ -73,8 +73,8 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
                 createTables(tables, database);
             }
             boolean reachable = requireTables(tables, database);
-            connections = HubDataSources.forStores(database, size, HubDataSources.isDedicated(database, databases),
-                    tables, reachable);
+            connections = HubDataSources.forStores(database, size,
+                    HubDataSources.isDedicated(database, beans, databases), tables, reachable);
         }
         catch (UnsupportedDatabaseException ex) {
             throw new HubStartException(PREFIX + ".store is jdbc, but " + ex.getMessage() + ".",

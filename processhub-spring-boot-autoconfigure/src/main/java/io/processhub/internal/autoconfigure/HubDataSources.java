@@ -60,16 +60,29 @@ final class HubDataSources {
                     "Several DataSources have @ProcessHubDataSource: " + String.join(", ", qualified) + ".",
                     "Remove the annotation from all but one of them.");
         }
-        return qualified.isEmpty() ? application.getIfUnique() : beans.getBean(qualified.getFirst(), DataSource.class);
+        return qualified.isEmpty() ? usual(beans, application) : beans.getBean(qualified.getFirst(), DataSource.class);
+    }
+
+    /**
+     * Return the application's usual data source. A primary one is looked up by name,
+     * because a lookup by type makes the hub depend on every candidate, and Spring
+     * destroys a bean together with its dependencies.
+     */
+    private static @Nullable DataSource usual(ListableBeanFactory beans, ObjectProvider<DataSource> application) {
+        List<String> primary = Stream.of(beans.getBeanNamesForType(DataSource.class))
+            .filter((name) -> beans instanceof ConfigurableListableBeanFactory factory
+                    && factory.containsBeanDefinition(name) && factory.getMergedBeanDefinition(name).isPrimary())
+            .toList();
+        return (primary.size() == 1) ? beans.getBean(primary.getFirst(), DataSource.class) : application.getIfUnique();
     }
 
     /**
      * Return whether the hub's data source differs from the one that the application
      * normally uses.
      */
-    static boolean isDedicated(DataSource selected, ObjectProvider<DataSource> application) {
+    static boolean isDedicated(DataSource selected, ListableBeanFactory beans, ObjectProvider<DataSource> application) {
         try {
-            return selected != application.getIfUnique();
+            return selected != usual(beans, application);
         }
         catch (BeansException ex) {
             return true;

@@ -80,6 +80,9 @@ public final class ShutdownOrder implements SmartLifecycle, BeanNameAware, Appli
             return;
         }
         dependOn(namesOf(DataSource.class), namesOf(TestRows.class));
+        if (instancesOf(DatabaseMembership.class).stream().anyMatch((membership) -> membership.directory() != null)) {
+            dependOn(namesOf(DataSource.class), namesOf(DatabaseMembership.class));
+        }
         if (!isDurable()) {
             return;
         }

@@ -15,6 +15,7 @@ import io.processhub.Quorum;
 import io.processhub.internal.child.ChildThreads;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -61,6 +62,8 @@ final class EffectExecutor {
     private final Consumer<CoordinatorInput> signals;
 
     private final FailureLog failures;
+
+    private final LogRateLimiter mapWarnings = new LogRateLimiter();
 
     /** The messages that have not been sent yet, by destination node. */
     private final Map<String, List<Message>> outgoing = new LinkedHashMap<>();
@@ -236,13 +239,13 @@ final class EffectExecutor {
         this.map.apply(call.commands())
             .whenComplete((@Nullable List<@Nullable ChildRecord> rows, @Nullable Throwable failure) -> {
                 if (failure instanceof RejectedCommandsException refused) {
-                    log.warn("{} of {} registry commands were rejected: {}", refused.reasons().size(),
-                            call.commands().size(), refused.getMessage());
+                    warn("were rejected", refused.reasons().size() + " of " + call.commands().size(),
+                            refused.getMessage());
                     this.signals
                         .accept(new CoordinatorInput.MapRejected(call.call(), refused.records(), refused.reasons()));
                 }
                 else if (rows == null) {
-                    log.warn("{} registry commands failed or timed out and will be retried: {}", call.commands().size(),
+                    warn("failed or timed out and will be retried", String.valueOf(call.commands().size()),
                             String.valueOf(failure));
                     this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
                 }
@@ -251,6 +254,13 @@ final class EffectExecutor {
                     this.signals.accept(new CoordinatorInput.MapResponse(call.call(), rows));
                 }
             });
+    }
+
+    private void warn(String outcome, String commands, @Nullable String cause) {
+        String suppressed = this.mapWarnings.next(outcome, System.nanoTime());
+        if (suppressed != null) {
+            log.warn("{} registry commands {}{}: {}", commands, outcome, suppressed, cause);
+        }
     }
 
     private void scan(Effect.ScanMap scan) {

@@ -15,6 +15,7 @@ import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ApplicationContext;
@@ -35,8 +36,8 @@ import org.springframework.core.metrics.StartupStep;
  * moment. Stopping blocks until the children are handed over. Starting and stopping are
  * idempotent and thread-safe.
  */
-public final class HubLifecycle
-        implements SmartLifecycle, ApplicationStartupAware, ApplicationContextAware, SmartApplicationListener {
+public final class HubLifecycle implements SmartLifecycle, DisposableBean, ApplicationStartupAware,
+        ApplicationContextAware, SmartApplicationListener {
 
     private static final Logger log = EscapingLogger.of(HubLifecycle.class);
 
@@ -221,6 +222,7 @@ public final class HubLifecycle
             this.hub.start(!isUp());
         }
         catch (InterruptedException ex) {
+            runShutdownStep(this.hub::stop);
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while the hub was starting", ex);
         }
@@ -297,6 +299,17 @@ public final class HubLifecycle
         }
         finally {
             this.switching.unlock();
+        }
+    }
+
+    /**
+     * Spring does not stop a bean that it destroys together with one of its dependencies.
+     */
+    @Override
+    public void destroy() {
+        if (this.running) {
+            log.warn("Hub {} is stopping because Spring is destroying a bean that it depends on.", this.hub.id());
+            pause();
         }
     }
 

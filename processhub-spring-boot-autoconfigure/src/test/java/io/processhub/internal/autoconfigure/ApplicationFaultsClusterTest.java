@@ -14,6 +14,8 @@ import io.processhub.State;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -43,17 +45,33 @@ class ApplicationFaultsClusterTest {
     private final TestApplications applications = new TestApplications();
 
     private ConfigurableApplicationContext start(Class<?> application) {
+        return start(application, "single");
+    }
+
+    private ConfigurableApplicationContext start(Class<?> application, String joinMode) {
         return this.applications.start(application, "processhub.durability.store=jdbc",
-                "processhub.cluster.join.mode=single", "spring.main.lazy-initialization=true");
+                "processhub.cluster.join.mode=" + joinMode, "spring.main.lazy-initialization=true");
     }
 
     @Test
-    void unusedDataSourcesCanFailOrBeReplaced() {
+    void hubStopsWhenSpringDestroysItsDataSource() {
         ConfigurableApplicationContext context = start(Pools.class);
-        Counting counter = context.getBean(ProcessHubTemplate.class).entity(Counting.class, "1");
+        ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+        assertThat(hub.entity(Counting.class, "1").add()).isOne();
+        ((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton("used");
+        assertThat(hub.isAlive()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "single", "database" })
+    void unusedDataSourcesCanFailOrBeReplaced(String joinMode) {
+        ConfigurableApplicationContext context = start(Pools.class, joinMode);
+        ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
+        Counting counter = hub.entity(Counting.class, "1");
         assertThat(counter.add()).isOne();
         assertThatThrownBy(() -> context.getBean("broken")).hasRootCauseMessage("unreachable");
         ((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton("replaced");
+        assertThat(context.getBean(ProcessHubTemplate.class)).isSameAs(hub);
         assertThat(counter.add()).isEqualTo(2);
         assertThat(context.getBean("late")).isExactlyInstanceOf(HikariDataSource.class);
         assertThat(
