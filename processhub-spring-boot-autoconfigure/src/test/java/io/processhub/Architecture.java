@@ -38,6 +38,7 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.runtime.AdmissionPolicy;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.transaction.CallTransaction;
 import org.jspecify.annotations.NullMarked;
@@ -150,7 +151,7 @@ final class Architecture {
     /** Classes that must not use frameworks, threads, clocks or randomness. */
     private static DescribedPredicate<JavaClass> pure() {
         return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
-            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class))
+            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, AdmissionPolicy.class))
             .and(not(belongToAnyOf(HubProcess.class)))
             .as("pure classes");
     }

@@ -48,6 +48,7 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.runtime.ChildTable;
+import io.processhub.internal.runtime.ConnectionPressure;
 import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.source.ChildSources;
@@ -385,7 +386,8 @@ public final class HubBeans {
                 types, get(MapQuorum.class), DatabaseArbitration.of(this.properties, settings, this.factory),
                 get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class)),
                 this.application.observer().getIfAvailable(() -> ChildObserver.NONE),
-                this.properties.toExecution(threadInitializer()));
+                this.properties.toExecution(threadInitializer())
+                    .observing(this.factory.getBeanProvider(ConnectionPressure.class).stream().toList()));
     }
 
     private Runnable threadInitializer() {

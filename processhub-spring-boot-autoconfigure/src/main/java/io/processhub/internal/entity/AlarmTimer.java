@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.AlarmListener;
 import io.processhub.internal.mailbox.LocalTask;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -25,7 +26,7 @@ public final class AlarmTimer {
 
     private final InstantSource clock;
 
-    private final AlarmDispatcher dispatcher;
+    private final Admission admission;
 
     private final AlarmFailures failures;
 
@@ -41,8 +42,8 @@ public final class AlarmTimer {
 
     private volatile Instant notBefore = Instant.MIN;
 
-    AlarmTimer(TimedChild incarnation, InstantSource clock, AlarmDispatcher dispatcher, AlarmFailures failures) {
-        this.dispatcher = dispatcher;
+    AlarmTimer(TimedChild incarnation, InstantSource clock, Admission admission, AlarmFailures failures) {
+        this.admission = admission;
         this.failures = failures;
         this.incarnation = incarnation;
         this.clock = clock;
@@ -64,7 +65,7 @@ public final class AlarmTimer {
         }
         if (!this.queued && !now.isBefore(this.notBefore)) {
             this.queued = true;
-            this.dispatcher.add(this);
+            this.admission.work().execute(this.admission.kind(), type(), this::submit);
         }
         if (!this.delay.isZero()) {
             return new AlarmStatus(Duration.ZERO, 1, null);
@@ -72,22 +73,17 @@ public final class AlarmTimer {
         return this.running ? AlarmStatus.NONE : new AlarmStatus(Duration.between(alarm, now), 0, null);
     }
 
-    /** Put the alarm into the child's mailbox. The dispatcher has reserved a slot. */
-    void submit() {
-        CompletableFuture<Boolean> executed = CompletableFuture.completedFuture(false);
+    private void submit(BackgroundWork.Task slot) {
         try {
-            executed = this.incarnation.submit("onAlarm", this::deliverInSlot);
+            this.incarnation.submit("onAlarm", (bean) -> deliverInSlot(bean, slot)).join();
         }
         finally {
-            executed.thenRun(() -> {
-                this.dispatcher.release(this);
-                this.queued = false;
-            });
+            this.queued = false;
         }
     }
 
-    private void deliverInSlot(Object bean) {
-        if (!this.dispatcher.begin(this)) {
+    private void deliverInSlot(Object bean, BackgroundWork.Task slot) {
+        if (!slot.renew()) {
             return;
         }
         this.running = true;
@@ -97,10 +93,7 @@ public final class AlarmTimer {
         finally {
             this.attempted = true;
             this.running = false;
-            this.dispatcher.release(this);
-            // The next alarm must not inherit the trace or the security context of this
-            // one.
-            Threads.virtual("processhub-alarms").start(this.dispatcher::dispatch);
+            slot.release();
         }
     }
 
@@ -169,6 +162,18 @@ public final class AlarmTimer {
         this.consecutiveFailures.set(backoff.failures());
         this.delay = backoff.delay();
         this.notBefore = backoff.notBefore();
+    }
+
+    /** Where alarms wait for their turn. In a mailbox, they would delay calls. */
+    record Admission(BackgroundWork work, WorkKind kind) {
+
+        /** How long a slot is reserved for an alarm that waits behind calls. */
+        private static final Duration RESERVATION = Duration.ofMillis(100);
+
+        Admission(BackgroundWork work, int limit) {
+            this(work, new WorkKind("alarms", limit, limit, limit, RESERVATION, false));
+        }
+
     }
 
 }

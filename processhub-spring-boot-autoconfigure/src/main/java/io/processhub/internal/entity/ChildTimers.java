@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.RecentFailure;
 import io.processhub.internal.state.EntitySettings;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ public final class ChildTimers implements Runnable {
 
     private final Map<TimedChild, Passivation> entities = new ConcurrentHashMap<>();
 
-    private final AlarmDispatcher dispatcher;
+    private final AlarmTimer.Admission dispatcher;
 
     private final RecentFailure failedActivation = new RecentFailure();
 
@@ -47,7 +48,11 @@ public final class ChildTimers implements Runnable {
     private int skippedRuns;
 
     public ChildTimers(EntitySettings settings) {
-        this.dispatcher = new AlarmDispatcher(settings.maxConcurrentAlarms());
+        this(settings, new BackgroundWork(() -> false));
+    }
+
+    public ChildTimers(EntitySettings settings, BackgroundWork background) {
+        this.dispatcher = new AlarmTimer.Admission(background, settings.maxConcurrentAlarms());
         this.settings = settings;
     }
 
@@ -108,8 +113,6 @@ public final class ChildTimers implements Runnable {
             .stream()
             .map((alarm) -> alarm.tick(now))
             .reduce(AlarmStatus.NONE, AlarmStatus::plus);
-        this.dispatcher.expireSlots();
-        this.dispatcher.dispatch();
         if (this.skippedRuns++ >= Math.min(this.entities.size() / ENTITIES_PER_RUN, MAX_SKIPPED_RUNS)
                 || this.entities.size() - ENTITIES_PER_RUN > this.settings.maxActive()) {
             this.skippedRuns = 0;

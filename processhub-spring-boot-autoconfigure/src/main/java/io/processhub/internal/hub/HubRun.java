@@ -47,6 +47,7 @@ import io.processhub.internal.query.WatchNotifications;
 import io.processhub.internal.query.Watches;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.runtime.Polling;
@@ -127,6 +128,8 @@ final class HubRun {
 
     private final DueWork dueWork = new DueWork(this::isReady);
 
+    private final BackgroundWork background;
+
     private final MessageDelivery delivery;
 
     private final MessageSender sender;
@@ -189,7 +192,8 @@ final class HubRun {
 
         this.listener = listener;
         this.timer = new HubTimer(this.hubId);
-        this.childTimers = new ChildTimers(states.entities());
+        this.background = new BackgroundWork(execution.connectionsScarce());
+        this.childTimers = new ChildTimers(states.entities(), this.background);
         this.store = states.store();
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
         // Use new request numbers, so that a response to a request from before the hub's
@@ -328,6 +332,7 @@ final class HubRun {
      * @throws IllegalStateException if a hub with the same ID is already listening
      */
     void start(@Nullable MemberId before, boolean waits, SourceRefreshes refreshes) throws InterruptedException {
+        this.timer.add("admit background work", this.background::tick);
         if (this.workers != null) {
             startCalling(this.workers);
             return;
@@ -478,6 +483,7 @@ final class HubRun {
 
     private void failAll() {
         HubNotRunningException reason = this.gate.closed();
+        this.background.close(reason);
         this.requests.failAll(reason);
         this.calls.failAll(reason);
     }

@@ -1,6 +1,10 @@
 package io.processhub.internal.monitor;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+import io.processhub.internal.runtime.ConnectionPressure;
 
 /**
  * Settings that control how a hub runs the code of its children.
@@ -12,16 +16,19 @@ import java.time.Duration;
  * @param propagateAuthentication whether calls carry the caller's name and authorities
  * @param addCarriers whether carriers may be added to the JVM's virtual thread scheduler
  * @param threadInitializer runs on each thread before it executes a child's code
+ * @param connectionsScarce whether background work should leave more database connections
+ * to calls
  */
 public record ExecutionSettings(long maxQueuedBytes, long maxQueuedBytesPerChild, Duration blockedAfter,
-        OnBlocked onBlocked, boolean propagateAuthentication, boolean addCarriers, Runnable threadInitializer) {
+        OnBlocked onBlocked, boolean propagateAuthentication, boolean addCarriers, Runnable threadInitializer,
+        BooleanSupplier connectionsScarce) {
 
     /** The default for {@link #maxQueuedBytes}: an eighth of the maximum heap. */
     public static final long HEAP_SHARE = Runtime.getRuntime().maxMemory() / 8;
 
     public static final ExecutionSettings DEFAULT = new ExecutionSettings(HEAP_SHARE, HEAP_SHARE / 4,
             Duration.ofSeconds(10), OnBlocked.REPORT, false, true, () -> {
-            });
+            }, () -> false);
 
     /** What happens to a call that runs for too long. */
     public enum OnBlocked {
@@ -47,6 +54,12 @@ public record ExecutionSettings(long maxQueuedBytes, long maxQueuedBytesPerChild
         if (value <= 0) {
             throw new IllegalArgumentException(name + ": " + shown + " (expected: more than 0)");
         }
+    }
+
+    public ExecutionSettings observing(List<ConnectionPressure> pools) {
+        return new ExecutionSettings(this.maxQueuedBytes, this.maxQueuedBytesPerChild, this.blockedAfter,
+                this.onBlocked, this.propagateAuthentication, this.addCarriers, this.threadInitializer,
+                () -> pools.stream().anyMatch(ConnectionPressure::areConnectionsScarce));
     }
 
 }

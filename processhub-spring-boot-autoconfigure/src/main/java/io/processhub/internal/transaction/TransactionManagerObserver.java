@@ -11,12 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
+import io.processhub.internal.runtime.ConnectionPressure;
 import io.processhub.internal.runtime.ConnectionReserve;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,7 @@ import org.springframework.util.function.SingletonSupplier;
  * connection if no child has obtained one for some time, because the callers that wait
  * for the children may be holding all of them.
  */
-public final class TransactionManagerObserver implements BeanPostProcessor, PriorityOrdered {
+public final class TransactionManagerObserver implements BeanPostProcessor, ConnectionPressure, PriorityOrdered {
 
     private static final Duration MIN_STALL = Duration.ofSeconds(3);
 
@@ -48,11 +50,17 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
      */
     private static final Duration MAX_BEGIN = Duration.ofSeconds(30);
 
+    /** A transaction that takes this long to begin is presumably waiting for its pool. */
+    private static final long SLOW_BEGIN = Duration.ofMillis(10).toNanos();
+
     private static final Executor TIMER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
 
     private final Supplier<Optional<ConnectionReserve>> reserve;
 
     private final Supplier<Duration> maxStall;
+
+    /** The listeners that have recently had waiting threads. */
+    private final Set<Listener> busy = ConcurrentHashMap.newKeySet();
 
     /**
      * Create an observer. The suppliers are first called when a child begins a
@@ -77,6 +85,11 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
             manager.setTransactionExecutionListeners(listeners);
         }
         return bean;
+    }
+
+    @Override
+    public boolean areConnectionsScarce() {
+        return this.busy.stream().anyMatch(Listener::isSlow);
     }
 
     private final class Listener implements TransactionExecutionListener {
@@ -128,6 +141,11 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
             }
         }
 
+        private synchronized boolean isSlow() {
+            long now = System.nanoTime();
+            return this.waiting.values().stream().anyMatch((since) -> now - since > SLOW_BEGIN);
+        }
+
         private synchronized void check() {
             long now = System.nanoTime();
             this.waiting.forEach((thread, since) -> {
@@ -139,7 +157,11 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Prio
             });
             this.checking = !this.waiting.isEmpty();
             if (this.checking) {
+                TransactionManagerObserver.this.busy.add(this);
                 TIMER.execute(this::check);
+            }
+            else {
+                TransactionManagerObserver.this.busy.remove(this);
             }
         }
 

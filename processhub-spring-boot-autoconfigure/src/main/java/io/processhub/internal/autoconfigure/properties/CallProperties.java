@@ -39,7 +39,7 @@ public record CallProperties(@Nullable DataSize maxQueuedSize, @Nullable DataSiz
         long perChild = (this.maxQueuedSizePerChild != null) ? this.maxQueuedSizePerChild.toBytes()
                 : Math.max(1, total / 4);
         return new ExecutionSettings(total, perChild, this.blockedAfter, this.onBlocked, this.propagateAuthentication,
-                addCarriers, threadInitializer);
+                addCarriers, threadInitializer, () -> false);
     }
 
 }

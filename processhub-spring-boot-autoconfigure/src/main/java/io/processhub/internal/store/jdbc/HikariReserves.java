@@ -3,16 +3,20 @@ package io.processhub.internal.store.jdbc;
 import java.lang.ref.WeakReference;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.ConnectionPressure;
 import io.processhub.internal.runtime.ConnectionReserve;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,7 +34,8 @@ import org.springframework.util.ReflectionUtils;
  * each. All connections of a pool may be held by callers that wait for those children. No
  * bean is created, changed or replaced. Thread-safe.
  */
-public final class HikariReserves implements ConnectionReserve, BeanPostProcessor, PriorityOrdered, DisposableBean {
+public final class HikariReserves
+        implements ConnectionReserve, ConnectionPressure, BeanPostProcessor, PriorityOrdered, DisposableBean {
 
     private static final Logger log = EscapingLogger.of(HikariReserves.class);
 
@@ -83,32 +88,51 @@ public final class HikariReserves implements ConnectionReserve, BeanPostProcesso
         });
     }
 
+    /** A pool is scarce once no more than a fifth of it is free. */
+    @Override
+    public boolean areConnectionsScarce() {
+        Set<HikariDataSource> pools = new HashSet<>(this.reserves.keySet());
+        try {
+            this.beans.forEach((bean) -> discover(bean.get(), pools::add));
+        }
+        catch (RuntimeException ex) {
+            log.debug("Failed to find the pool behind a DataSource", ex);
+        }
+        return pools.stream()
+            .anyMatch(
+                    (pool) -> 5L * pool.getHikariPoolMXBean().getActiveConnections() >= 4L * pool.getMaximumPoolSize());
+    }
+
+    private boolean discover(@Nullable DataSource source) {
+        return discover(source, (pool) -> this.reserves.computeIfAbsent(pool, this::reserveOf));
+    }
+
     /**
-     * Register the running pools behind a data source, and return whether it can have no
+     * Report the running pools behind a data source, and return whether it can have no
      * others.
      */
-    private boolean discover(@Nullable DataSource source) {
+    private static boolean discover(@Nullable DataSource source, Consumer<HikariDataSource> found) {
         return switch (source) {
             case null -> true;
             // Any method of a scoped or lazy proxy would create its target.
             case SpringProxy _ -> false;
             case HikariDataSource pool -> {
                 if (pool.isRunning()) {
-                    this.reserves.computeIfAbsent(pool, this::reserveOf);
+                    found.accept(pool);
                 }
                 yield true;
             }
-            case DelegatingDataSource wrapper -> discover(wrapper.getTargetDataSource());
-            case AbstractRoutingDataSource router -> discoverRoutes(router);
+            case DelegatingDataSource wrapper -> discover(wrapper.getTargetDataSource(), found);
+            case AbstractRoutingDataSource router -> discoverRoutes(router, found);
             default -> false;
         };
     }
 
-    private boolean discoverRoutes(AbstractRoutingDataSource router) {
-        boolean complete = discover(router.getResolvedDefaultDataSource());
+    private static boolean discoverRoutes(AbstractRoutingDataSource router, Consumer<HikariDataSource> found) {
+        boolean complete = discover(router.getResolvedDefaultDataSource(), found);
         try {
             for (DataSource route : router.getResolvedDataSources().values()) {
-                complete &= discover(route);
+                complete &= discover(route, found);
             }
         }
         catch (IllegalStateException ex) {

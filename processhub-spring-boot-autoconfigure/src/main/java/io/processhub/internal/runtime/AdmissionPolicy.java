@@ -1,0 +1,148 @@
+package io.processhub.internal.runtime;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which background tasks of one kind may start.
+ * <p>
+ * Each group has its own limit, which grows while tasks wait. While processors or
+ * connections are scarce, it approaches the number of tasks that the group completes in
+ * {@link #TARGET}. A call then finds about that much of the group's work ahead of it,
+ * however large the backlog is.
+ * <p>
+ * This class performs no I/O and reads no clock; times are in nanoseconds. It is not
+ * thread-safe.
+ *
+ * @param <T> the type of the tasks
+ */
+public final class AdmissionPolicy<T> {
+
+    private static final long TARGET = Duration.ofMillis(50).toNanos();
+
+    private final WorkKind kind;
+
+    /** The group that was served longest ago is first. */
+    private final SequencedMap<String, Group> groups = new LinkedHashMap<>();
+
+    private int running;
+
+    private final class Group {
+
+        private final SequencedSet<T> waiting = new LinkedHashSet<>();
+
+        /** When each running task stops counting. */
+        private final Map<T, Long> slots = new LinkedHashMap<>();
+
+        private int limit = AdmissionPolicy.this.kind.min();
+
+        /** The most slots in use since the last adjustment. */
+        private int peak;
+
+        private int completed;
+
+    }
+
+    AdmissionPolicy(WorkKind kind) {
+        this.kind = kind;
+    }
+
+    private Group group(String name) {
+        Group known = this.groups.get(name);
+        if (known == null) {
+            known = new Group();
+            this.groups.putFirst(name, known);
+        }
+        return known;
+    }
+
+    void add(String group, T task) {
+        group(group).waiting.add(task);
+    }
+
+    /**
+     * Admit a task of the group that runs the fewest, or return {@code null} if none may
+     * start.
+     */
+    @Nullable T next(long now) {
+        String chosen = null;
+        int fewest = Integer.MAX_VALUE;
+        for (Map.Entry<String, Group> entry : this.groups.entrySet()) {
+            Group group = entry.getValue();
+            if (!group.waiting.isEmpty() && group.slots.size() < Math.min(group.limit, fewest)) {
+                chosen = entry.getKey();
+                fewest = group.slots.size();
+            }
+        }
+        if (chosen == null || this.running >= this.kind.total()) {
+            return null;
+        }
+        Group group = group(chosen);
+        this.groups.putLast(chosen, group);
+        T task = this.kind.newestFirst() ? group.waiting.removeLast() : group.waiting.removeFirst();
+        occupy(group, task, now + this.kind.hold().toNanos());
+        return task;
+    }
+
+    private void occupy(Group group, T task, long until) {
+        this.running += (group.slots.put(task, until) == null) ? 1 : 0;
+        group.peak = Math.max(group.peak, group.slots.size());
+    }
+
+    /**
+     * Count a step of an admitted task as a completion, and return whether the task may
+     * continue. Tasks whose slot has expired share one extra slot, because one that
+     * always has to wait for a busy child would otherwise never run.
+     */
+    boolean renew(String name, T task, long now) {
+        Group group = group(name);
+        boolean allowed = group.slots.containsKey(task) || this.running <= this.kind.total();
+        if (allowed) {
+            group.completed++;
+            occupy(group, task, now + WorkKind.MAX_HOLD.toNanos());
+        }
+        return allowed;
+    }
+
+    /** Remove a task that has completed or is no longer needed. */
+    void remove(String name, T task) {
+        Group group = group(name);
+        if (!group.waiting.remove(task) && group.slots.remove(task) != null) {
+            group.completed++;
+            this.running--;
+        }
+    }
+
+    /**
+     * Expire slots, and move each limit by up to a quarter.
+     * @param elapsed the time since the last adjustment
+     * @param pressure whether processors or connections were scarce in that time
+     */
+    void adjust(long now, long elapsed, boolean pressure) {
+        this.groups.values().removeIf((group) -> group.peak == 0 && group.waiting.isEmpty());
+        this.running = 0;
+        for (Group group : this.groups.values()) {
+            group.slots.values().removeIf((expiry) -> now - expiry > 0);
+            // An unused limit shrinks, so that it does not admit a later burst at once.
+            long wanted = Math.min(2L * group.peak,
+                    pressure ? group.completed * TARGET / Math.max(1, elapsed) : Long.MAX_VALUE);
+            long step = Math.ceilDiv(group.limit, 4);
+            group.limit = Math.clamp(Math.clamp(wanted, group.limit - step, group.limit + step), this.kind.min(),
+                    this.kind.max());
+            group.completed = 0;
+            group.peak = group.slots.size();
+            this.running += group.slots.size();
+        }
+    }
+
+    boolean isIdle() {
+        return this.groups.isEmpty();
+    }
+
+}

@@ -1,0 +1,182 @@
+package io.processhub.internal.runtime;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a member's background work as the {@link AdmissionPolicy} admits it, so that
+ * processors and connections remain for calls. Each task gets a new virtual thread and
+ * may block. Those who submit tasks limit how many are waiting. Thread-safe; never
+ * blocks.
+ */
+public final class BackgroundWork {
+
+    /** A thread that waits this long for its start shows that processors are scarce. */
+    private static final long MAX_START_DELAY = Duration.ofMillis(5).toNanos();
+
+    private final Map<WorkKind, AdmissionPolicy<Task>> policies = new HashMap<>();
+
+    private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
+
+    private final BooleanSupplier connectionsScarce;
+
+    private long adjustedAt = System.nanoTime();
+
+    private volatile boolean delayed;
+
+    private volatile @Nullable RuntimeException closed;
+
+    public BackgroundWork(BooleanSupplier connectionsScarce) {
+        this.connectionsScarce = connectionsScarce;
+    }
+
+    /**
+     * Queue work that counts against the limits until its stage completes, and return its
+     * result.
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> submit(WorkKind kind, String group,
+            Supplier<? extends CompletionStage<T>> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        this.results.add(result);
+        execute(kind, group, (task) -> {
+            try {
+                T value = work.get().toCompletableFuture().join();
+                task.release();
+                result.complete(value);
+            }
+            catch (RuntimeException | Error ex) {
+                task.release();
+                result.completeExceptionally(ex);
+            }
+            this.results.remove(result);
+        });
+        RuntimeException reason = this.closed;
+        if (reason != null) {
+            close(reason);
+        }
+        return result;
+    }
+
+    /**
+     * Queue work that counts against the limits until it returns, and handles its own
+     * failures.
+     */
+    public synchronized Task execute(WorkKind kind, String group, Consumer<Task> work) {
+        Task task = new Task(kind, group, work);
+        if (this.closed == null) {
+            policy(kind).add(group, task);
+            dispatch(policy(kind));
+        }
+        return task;
+    }
+
+    private AdmissionPolicy<Task> policy(WorkKind kind) {
+        return this.policies.computeIfAbsent(kind, AdmissionPolicy::new);
+    }
+
+    private void dispatch(AdmissionPolicy<Task> policy) {
+        long now = System.nanoTime();
+        for (Task task = policy.next(now); task != null; task = policy.next(now)) {
+            start(task.kind.name(), task::run);
+        }
+    }
+
+    private void start(String name, Runnable work) {
+        long begin = System.nanoTime();
+        Threads.virtual("processhub-" + name).start(() -> {
+            if (System.nanoTime() - begin > MAX_START_DELAY) {
+                this.delayed = true;
+            }
+            work.run();
+        });
+    }
+
+    /** Adjust the limits. Must be called about ten times a second. */
+    public synchronized void tick() {
+        this.policies.values().removeIf(AdmissionPolicy::isIdle);
+        if (this.policies.isEmpty()) {
+            this.adjustedAt = System.nanoTime();
+        }
+        else {
+            // This thread measures the delay even if no task starts.
+            start("admission", () -> adjust(this.delayed || this.connectionsScarce.getAsBoolean()));
+        }
+    }
+
+    private synchronized void adjust(boolean pressure) {
+        long now = System.nanoTime();
+        this.delayed = false;
+        for (AdmissionPolicy<Task> policy : this.policies.values()) {
+            policy.adjust(now, now - this.adjustedAt, pressure);
+            dispatch(policy);
+        }
+        this.adjustedAt = now;
+    }
+
+    /** Drop the waiting tasks, and fail all current and future results. */
+    public void close(RuntimeException reason) {
+        synchronized (this) {
+            this.closed = reason;
+            this.policies.clear();
+        }
+        for (CompletableFuture<?> result : this.results) {
+            this.results.remove(result);
+            result.completeExceptionally(reason);
+        }
+    }
+
+    /** Work that is waiting or running. */
+    public final class Task {
+
+        private final WorkKind kind;
+
+        private final String group;
+
+        private final Consumer<Task> work;
+
+        private Task(WorkKind kind, String group, Consumer<Task> work) {
+            this.kind = kind;
+            this.group = group;
+            this.work = work;
+        }
+
+        private void run() {
+            try {
+                this.work.accept(this);
+            }
+            finally {
+                release();
+            }
+        }
+
+        /** Report progress, and return whether the next step may run. */
+        public boolean renew() {
+            synchronized (BackgroundWork.this) {
+                return policy(this.kind).renew(this.group, this, System.nanoTime());
+            }
+        }
+
+        /**
+         * Stop counting against the limits. A task that is still waiting never starts.
+         */
+        public void release() {
+            synchronized (BackgroundWork.this) {
+                AdmissionPolicy<Task> policy = policy(this.kind);
+                policy.remove(this.group, this);
+                dispatch(policy);
+            }
+        }
+
+    }
+
+}
