@@ -213,7 +213,9 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
      * types at all
      */
     public boolean knows(String type) {
-        return this.application.types().isEmpty() || this.application.types().contains(type);
+        // A range of entities needs the type of those entities.
+        String needed = type.startsWith("@range/") ? type.substring(type.indexOf('/') + 1) : type;
+        return this.application.types().isEmpty() || this.application.types().contains(needed);
     }
 
     /**

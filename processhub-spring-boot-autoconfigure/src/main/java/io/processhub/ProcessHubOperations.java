@@ -13,10 +13,11 @@ import org.jspecify.annotations.Nullable;
  * The operations that an application can perform on a hub, implemented by
  * {@link ProcessHubTemplate}.
  * <p>
- * All methods may be called from any thread, and none of them blocks. Operations that
- * involve other members return a future or take effect asynchronously. Lookups read this
- * member's local view of the registry, so they need no network access and may be slightly
- * out of date.
+ * All methods may be called from any thread, and none of them blocks, with one exception:
+ * finding, listing or restarting active entities waits for the members that run them, for
+ * up to three seconds per page. Operations that involve other members return a future or
+ * take effect asynchronously. Other lookups read this member's local view of the
+ * registry, so they need no network access and may be slightly out of date.
  * <p>
  * A child ID that is not a valid {@link ChildKey} causes an
  * {@link IllegalArgumentException}.

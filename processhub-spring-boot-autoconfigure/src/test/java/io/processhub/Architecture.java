@@ -37,6 +37,8 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.DeliveryRules;
+import io.processhub.internal.range.HostedRange;
+import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.AdmissionPolicy;
 import io.processhub.internal.state.StateJournal;
@@ -96,12 +98,13 @@ final class Architecture {
         table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
         table.put("message", with(table.get("entity"), "entity"));
         table.put("child", with(table.get("mailbox"), "restart", "handover", "mailbox", "entity"));
+        table.put("range", with(table.get("child"), "registry", "event", "child"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "transaction", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "type", "event"));
         table.put("hub",
                 with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "store", "json", "type", "state",
-                        "event", "monitor", "transaction", "mailbox", "entity", "message", "query", "child", "call",
-                        "source"));
+                        "event", "monitor", "transaction", "mailbox", "entity", "message", "query", "child", "range",
+                        "call", "source"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime", "store"));
         table.put("hazelcast.tls", List.of("", "runtime"));
         table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "store", "hazelcast.wire", "hazelcast.tls"));
@@ -151,7 +154,8 @@ final class Architecture {
     /** Classes that must not use frameworks, threads, clocks or randomness. */
     private static DescribedPredicate<JavaClass> pure() {
         return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
-            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, AdmissionPolicy.class))
+            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, AdmissionPolicy.class,
+                    HostedRange.class, RangeRules.class))
             .and(not(belongToAnyOf(HubProcess.class)))
             .as("pure classes");
     }

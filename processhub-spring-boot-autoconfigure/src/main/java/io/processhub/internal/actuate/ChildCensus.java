@@ -18,6 +18,7 @@ import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.hub.StatusOverlayRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,8 @@ public final class ChildCensus {
 
     private int total;
 
+    private boolean drawn = true;
+
     /** A child that needs attention. */
     public record Example(String id, @Nullable String error) {
     }
@@ -69,11 +72,18 @@ public final class ChildCensus {
 
     static ChildCensus of(Hub.Registry registry, List<Member> members) {
         ChildCensus census = new ChildCensus(members);
-        registry.forEach(census::add);
+        // Only the dots need the IDs of entities, which their members have to send.
+        if (registry.size() <= MAX_DOTS) {
+            registry.forEach((row) -> census.add(row, 1));
+        }
+        else {
+            census.drawn = false;
+            StatusOverlayRegistry.count(registry, census::add);
+        }
         return census;
     }
 
-    private void add(ChildRecord row) {
+    private void add(ChildRecord row, int count) {
         List<Claim> claims = row.isRemoved()
                 ? row.claims().stream().filter((claim) -> claim.state() == Claim.State.STUCK).toList() : row.claims();
         if (row.isRemoved() && claims.isEmpty()) {
@@ -82,7 +92,7 @@ public final class ChildCensus {
         String id = row.key().value();
         Claim main = claims.isEmpty() ? null : row.active().filter(claims::contains).orElse(claims.getFirst());
         for (Claim claim : claims) {
-            ((claim.role() == Role.ACTIVE) ? this.active : this.standby).merge(claim.member(), 1, Integer::sum);
+            ((claim.role() == Role.ACTIVE) ? this.active : this.standby).merge(claim.member(), count, Integer::sum);
             if (!this.visible.contains(claim.member())) {
                 this.unreachable.add(claim.member());
             }
@@ -92,8 +102,8 @@ public final class ChildCensus {
         if (main == null) {
             addDot(new Dot(id, null, false, state));
         }
-        this.total++;
-        this.states.merge(state, 1, Integer::sum);
+        this.total += count;
+        this.states.merge(state, count, Integer::sum);
         addLimited(this.types, row.spec().type(), MAX_TYPES);
         if (NEED_ATTENTION.contains(state)) {
             addLimited(this.examples.computeIfAbsent(state, (_) -> new TreeSet<>(Comparator.comparing(Example::id))),
@@ -154,7 +164,7 @@ public final class ChildCensus {
     }
 
     List<Dot> dots() {
-        return (this.dots.size() > MAX_DOTS) ? List.of()
+        return (!this.drawn || this.dots.size() > MAX_DOTS) ? List.of()
                 : this.dots.stream().sorted(Comparator.comparing(Dot::id)).toList();
     }
 

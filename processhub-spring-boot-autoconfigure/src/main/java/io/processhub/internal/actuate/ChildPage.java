@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -12,6 +13,9 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Role;
+import io.processhub.internal.hub.StatusOverlayRegistry;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +110,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
             }
         };
         rows(hub, query).forEach(look);
-        hub.hub().registry().forEach((row) -> {
+        hub.localHub().registry().forEachRecord((row) -> {
             if (row.isRemoved() && isStuck(row) && (query.tag() == null || row.spec().tags().contains(query.tag()))) {
                 look.accept(row);
             }
@@ -123,11 +127,21 @@ public record ChildPage(List<Row> children, @Nullable String next) {
             return hub.hub().registry().list(null, query.afterOrFirst(), query.pageSize() + 1);
         }
         List<ChildRecord> all = new ArrayList<>();
-        hub.hub().registry().forEach((row) -> {
-            if (!row.isRemoved()) {
-                all.add(row);
-            }
-        });
+        StatusOverlayRegistry registry = hub.localHub().registry();
+        String state = query.stateFilter();
+        if (state == null || state.equals(Claim.State.RUNNING.name())) {
+            registry.forEachRecord(all::add);
+            // A filter on the state may still drop the few entities that are stuck.
+            all.addAll(registry.listInRanges(
+                    (member) -> query.member() == null || Query.isNamed(query.member(), member),
+                    new EntityMessage.EntityFilter(query.afterOrFirst(),
+                            (query.type() != null) ? EntityKeys.prefixOf(query.type()) : "",
+                            Objects.toString(query.search(), "").toLowerCase(Locale.ROOT), 2 * query.pageSize() + 1)));
+        }
+        else {
+            StatusOverlayRegistry.count(registry, (row, _) -> all.add(row));
+        }
+        all.removeIf(ChildRecord::isRemoved);
         return all;
     }
 

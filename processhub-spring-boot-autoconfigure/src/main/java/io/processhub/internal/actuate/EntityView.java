@@ -2,7 +2,9 @@ package io.processhub.internal.actuate;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -45,11 +47,18 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
             .states()
             .list(requireType(hub, query.type()), Objects.toString(query.prefix(), ""), query.after(),
                     query.pageSize());
-        return new Page(page.entities().stream().map((entity) -> of(hub, entity, values, false)).toList(), page.next());
+        Map<ChildKey, Optional<ChildRecord>> active = hub.localHub()
+            .registry()
+            .findEntities(page.entities().stream().map(EntityCatalog.Listed::key).toList());
+        return new Page(page.entities()
+            .stream()
+            .map((entity) -> of(hub, entity, active.getOrDefault(entity.key(), Optional.empty()), values, false))
+            .toList(), page.next());
     }
 
     public static EntityView find(OperatedHub hub, Query query, SanitizedValues values) {
-        return of(hub, require(hub, query.type(), query.id()), values, true);
+        EntityCatalog.Listed entity = require(hub, query.type(), query.id());
+        return of(hub, entity, hub.hub().registry().find(entity.key()), values, true);
     }
 
     /** Return an entity that is stored or active, or reject the request. */
@@ -75,12 +84,12 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
         return type;
     }
 
-    private static EntityView of(OperatedHub hub, EntityCatalog.Listed entity, SanitizedValues values,
-            boolean withState) {
+    private static EntityView of(OperatedHub hub, EntityCatalog.Listed entity, Optional<ChildRecord> active,
+            SanitizedValues values, boolean withState) {
         ChildKey key = entity.key();
         byte[] state = entity.state();
         SanitizedJson shown = SanitizedJson.of("state", state, values);
-        Claim claim = hub.hub().registry().find(key).flatMap(ChildRecord::active).orElse(null);
+        Claim claim = active.flatMap(ChildRecord::active).orElse(null);
         return new EntityView(EntityKeys.type(key), EntityKeys.id(key), claim != null,
                 (state != null) ? version(state) : null, entity.alarm(),
                 (entity.writtenAt() > 0) ? Instant.ofEpochMilli(entity.writtenAt()) : null,

@@ -1,6 +1,5 @@
 package io.processhub.internal.actuate;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +21,7 @@ import io.processhub.ProcessHubOperations;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
+import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
@@ -255,14 +255,11 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
      */
     private Object drain() {
         MemberId target = target();
-        List<ChildKey> held = new ArrayList<>();
-        this.hub.hub().registry().forEach((row) -> {
-            if (!row.isRemoved() && row.claimOf(target) != null) {
-                held.add(row.key());
-            }
-        });
+        int[] held = { 0 };
+        StatusOverlayRegistry.count(this.hub.hub().registry(),
+                (row, count) -> held[0] += (!row.isRemoved() && row.claimOf(target) != null) ? count : 0);
         this.hub.localHub().drain(target);
-        return Map.of("draining", target.value(), "children", held.size());
+        return Map.of("draining", target.value(), "children", held[0]);
     }
 
     private RejectedRequestException notFound(ChildKey key) {

@@ -10,6 +10,7 @@ import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Quorum;
+import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.protocol.BlockedCode;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +41,9 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
     private static Map<String, Integer> states(Hub hub) {
         Map<String, Integer> states = new LinkedHashMap<>();
         Query.states().forEach((state) -> states.put(state, 0));
-        hub.registry().forEach((row) -> {
+        StatusOverlayRegistry.count(hub.registry(), (row, count) -> {
             if (!row.isRemoved()) {
-                states.merge(ChildPage.stateOf(row), 1, Integer::sum);
+                states.merge(ChildPage.stateOf(row), count, Integer::sum);
             }
         });
         return states;
@@ -112,9 +113,9 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
 
     private static Map<MemberId, Integer> held(Hub hub) {
         Map<MemberId, Integer> held = new HashMap<>();
-        hub.registry().forEach((row) -> {
+        StatusOverlayRegistry.count(hub.registry(), (row, count) -> {
             for (Claim claim : row.claims()) {
-                held.merge(claim.member(), (row.isRemoved() && claim.state() != Claim.State.STUCK) ? 0 : 1,
+                held.merge(claim.member(), (row.isRemoved() && claim.state() != Claim.State.STUCK) ? 0 : count,
                         Integer::sum);
             }
         });

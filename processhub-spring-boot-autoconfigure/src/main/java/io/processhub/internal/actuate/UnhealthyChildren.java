@@ -12,6 +12,7 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
+import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.restart.QuarantineMark;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +55,10 @@ public final class UnhealthyChildren {
     public static UnhealthyChildren of(Hub hub, Map<ChildKey, String> computing) {
         UnhealthyChildren troubles = new UnhealthyChildren(computing);
         MemberId self = hub.localMember().id();
-        hub.registry().forEach((row) -> {
+        StatusOverlayRegistry.count(hub.registry(), (row, count) -> {
             Claim claim = row.claimOf(self);
             if (claim != null) {
-                troubles.add(row, claim);
+                troubles.add(row, claim, count);
             }
         });
         Collections.sort(troubles.restarting);
@@ -67,7 +68,7 @@ public final class UnhealthyChildren {
         return troubles;
     }
 
-    private void add(ChildRecord row, Claim claim) {
+    private void add(ChildRecord row, Claim claim, int count) {
         String name = row.key().value();
         if (claim.state() == Claim.State.STUCK) {
             this.stuck.add(name);
@@ -75,7 +76,7 @@ public final class UnhealthyChildren {
         if (row.isRemoved()) {
             return;
         }
-        this.all++;
+        this.all += count;
         if (claim.state() == Claim.State.FAILED) {
             this.parked.add(name);
             if (QuarantineMark.isQuarantined(claim)) {

@@ -16,8 +16,8 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.OutgoingCall;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,7 +134,7 @@ final class CallLanes implements CallReplies {
             }
             case CallRoutes.Route.Held held -> {
                 lane.hold(held.reason(), now);
-                if (ChildTraits.of(key).startsOnDemand()) {
+                if (EntityKeys.isEntity(key)) {
                     // An entity may leave no record that would supersede a stale hint.
                     lane.expectAt(null);
                 }
@@ -142,7 +142,7 @@ final class CallLanes implements CallReplies {
             case CallRoutes.Route.Parked parked ->
                 lane.removeQueued().forEach((call) -> call.fail(Reason.PARKED, parked.reason()));
             case CallRoutes.Route.Paused _ -> lane.removeQueued().forEach(OutgoingCall::failAsPaused);
-            case CallRoutes.Route.Unknown _ when ChildTraits.of(key).startsOnDemand() -> {
+            case CallRoutes.Route.Unknown _ when EntityKeys.isEntity(key) -> {
                 lane.pause(now);
                 activate(key, lane);
             }
@@ -253,7 +253,7 @@ final class CallLanes implements CallReplies {
         CallLane lane = this.lanes.get(key);
         if (lane != null) {
             lane.returned(batch, numbers, holder, reason);
-            if (holder == null && ChildTraits.of(key).startsOnDemand() && lane.isBouncing()) {
+            if (holder == null && EntityKeys.isEntity(key) && lane.isBouncing()) {
                 // Calls keep being returned, so request an activation. The entity may
                 // have been passivated without this member's view noticing, because the
                 // registry keeps the record of a removal only briefly.

@@ -12,13 +12,13 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the target member of a call from this member's view of the registry.
  *
  * @param self this member
+ * @param records returns the record of a child, or that of an entity's range
  * @param members supplies the current members
  * @param quorum whether this member has a quorum
  * @param registry reads a record from the registry map, because a caller may learn of a
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param rejoining tests whether the view may be outdated after a pause of this member,
  * given {@link System#nanoTime()}
  */
-public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>> members, BooleanSupplier quorum,
+public record CallRoutes(MemberId self, Function<ChildKey, @Nullable ChildRecord> records,
+        Supplier<List<Member>> members, BooleanSupplier quorum,
         Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry,
         Function<ChildKey, CompletionStage<@Nullable Claim>> activator,
         Function<ChildKey, @Nullable MemberId> activatingMember, LongPredicate rejoining) {
@@ -65,7 +66,7 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
      * @param hint the child's claim according to another member, or {@code null}
      */
     Route find(ChildKey key, @Nullable Claim hint) {
-        ChildRecord row = this.view.get(key);
+        ChildRecord row = this.records.apply(key);
         if (hint != null && (row == null || hint.epoch() > row.epoch())) {
             return to(hint);
         }
@@ -92,7 +93,7 @@ public record CallRoutes(MemberId self, RegistryView view, Supplier<List<Member>
 
     /** Return the members that hold a replica of the child, oldest claim first. */
     List<MemberId> replicas(ChildKey key) {
-        ChildRecord row = this.view.get(key);
+        ChildRecord row = this.records.apply(key);
         return (row == null || row.isRemoved() || row.isPaused()) ? List.of()
                 : row.claims().stream().map(Claim::member).toList();
     }

@@ -20,8 +20,7 @@ import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.protocol.CallMessage;
-import io.processhub.internal.protocol.ChildTraits;
-import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.protocol.EntityKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,7 @@ public final class IncomingCalls {
 
     private final MemberId self;
 
-    private final RegistryView view;
+    private final Function<ChildKey, @Nullable ChildRecord> records;
 
     private final Mailboxes mailboxes;
 
@@ -58,12 +57,12 @@ public final class IncomingCalls {
 
     private volatile long lastReceived = System.nanoTime() - QUIET.toNanos();
 
-    public IncomingCalls(MemberId self, RegistryView view, Mailboxes mailboxes,
+    public IncomingCalls(MemberId self, Function<ChildKey, @Nullable ChildRecord> records, Mailboxes mailboxes,
             Function<ChildKey, CompletionStage<?>> activator, ValueJson json) {
         this.activator = activator;
         this.json = json;
         this.self = self;
-        this.view = view;
+        this.records = records;
         this.mailboxes = mailboxes;
     }
 
@@ -124,7 +123,7 @@ public final class IncomingCalls {
      */
     public void receive(MemberId caller, ChildKey key, long batch, long round, List<IncomingCall> calls,
             CallReplies replies) {
-        if (batch > 0 && ChildTraits.of(key).startsOnDemand() && this.view.find(key).isEmpty()) {
+        if (batch > 0 && EntityKeys.isEntity(key) && this.mailboxes.find(key, false) == null) {
             // The caller sends no further batch until this one is accepted or returned.
             this.activating.incrementAndGet();
             this.activator.apply(key)
@@ -191,13 +190,13 @@ public final class IncomingCalls {
     }
 
     private @Nullable Claim holder(ChildKey key) {
-        ChildRecord row = this.view.get(key);
+        ChildRecord row = this.records.apply(key);
         Claim claim = (row == null || row.isRemoved()) ? null : row.active().orElse(null);
         return (claim == null || claim.member().equals(this.self)) ? null : claim;
     }
 
     private String reason(ChildKey key) {
-        ChildRecord row = this.view.get(key);
+        ChildRecord row = this.records.apply(key);
         Claim claim = (row == null) ? null : row.claimOf(this.self);
         if (claim == null) {
             return "the child is not running on " + this.self;

@@ -43,7 +43,11 @@ public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Che
 
     /** Return a copy that sends lifecycle signals to the given consumer. */
     public ChildHost with(Consumer<CoordinatorInput> signals) {
-        return new ChildHost(this.hubId, this.types, this.lease, this.checkpoints, this.returnedCalls, this.observer,
+        return with(signals, this.lease);
+    }
+
+    ChildHost with(Consumer<CoordinatorInput> signals, LeaseDeadline deadline) {
+        return new ChildHost(this.hubId, this.types, deadline, this.checkpoints, this.returnedCalls, this.observer,
                 this.stateOffers, signals, this.events, this.redundancy, this.shutdownFlag, this.monitor, this.timers,
                 this.deliveries);
     }

@@ -3,16 +3,25 @@ package io.processhub.internal.child;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
 import io.processhub.Role;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
@@ -53,13 +62,17 @@ public final class ChildThreads {
 
     private final Map<ChildKey, Incarnation> running = new ConcurrentHashMap<>();
 
+    /** The entities that run within ranges. No periodic work visits them. */
+    private final Map<ChildKey, Incarnation> inRanges = new ConcurrentHashMap<>();
+
+    private volatile boolean interrupted;
+
     /** The children that are still running after their grace period. */
     private final Set<ChildKey> stuck = ConcurrentHashMap.newKeySet();
 
     private final ScheduledThreadPoolExecutor watch;
 
-    private final CarrierStarvationDetector carrierStarvation = new CarrierStarvationDetector(
-            (action) -> this.running.values().forEach((incarnation) -> incarnation.forEachThread(action)));
+    private final CarrierStarvationDetector carrierStarvation = new CarrierStarvationDetector(this::forEachThread);
 
     /**
      * Create an instance without children.
@@ -85,17 +98,49 @@ public final class ChildThreads {
         this.prewarmedBeans.discard(key);
     }
 
+    private void forEachThread(BiConsumer<ChildKey, Thread> action) {
+        this.running.forEach((key, incarnation) -> action.accept(key, incarnation.thread()));
+        monitor().forEachThread(action);
+    }
+
+    public ChildHost host() {
+        return this.host;
+    }
+
+    /**
+     * Return the host for the entities of one range, which report to that range instead
+     * of the coordinator.
+     */
+    public ChildHost hostOfRange(Consumer<CoordinatorInput> range) {
+        return this.host.with((signal) -> {
+            removeIfExited(signal, this.inRanges);
+            range.accept(signal);
+        }, new LeaseDeadline(this.host.lease()));
+    }
+
+    public void startInRange(Effect.StartChild start, ChildHost range) {
+        start(start, range, this.inRanges);
+        if (this.interrupted) {
+            Optional.ofNullable(find(start.spec().key())).ifPresent(Incarnation::interrupt);
+        }
+    }
+
     public void start(Effect.StartChild start) {
+        start(start, this.children, this.running);
+    }
+
+    private void start(Effect.StartChild start, ChildHost owner, Map<ChildKey, Incarnation> incarnations) {
         try {
-            Incarnation incarnation = new Incarnation(start, this.children, this.prewarmedBeans, this.claimed);
-            this.running.put(start.spec().key(), incarnation);
+            Incarnation incarnation = new Incarnation(start, owner, this.prewarmedBeans, this.claimed);
+            incarnations.put(start.spec().key(), incarnation);
             incarnation.start();
         }
         catch (RuntimeException | Error ex) {
             // Report the failed start, because the coordinator would otherwise consider
             // the child running.
-            onSignal(new CoordinatorInput.ChildExited(start.spec().key(), start.claim().epoch(),
-                    start.claim().incarnation(), new ExitReason.Failed(FailureText.of(ex))));
+            owner.signals()
+                .accept(new CoordinatorInput.ChildExited(start.spec().key(), start.claim().epoch(),
+                        start.claim().incarnation(), new ExitReason.Failed(FailureText.of(ex))));
             throw ex;
         }
         log.debug("Started child {} (epoch {}, incarnation {}).", start.spec().key(), start.claim().epoch(),
@@ -104,11 +149,15 @@ public final class ChildThreads {
 
     /** Pass a signal to the coordinator. Usually called on the child's own thread. */
     private void onSignal(CoordinatorInput signal) {
+        removeIfExited(signal, this.running);
+        this.host.signals().accept(signal);
+    }
+
+    private void removeIfExited(CoordinatorInput signal, Map<ChildKey, Incarnation> incarnations) {
         if (signal instanceof CoordinatorInput.ChildExited exited) {
-            this.running.remove(exited.key());
+            incarnations.remove(exited.key());
             this.stuck.remove(exited.key());
         }
-        this.host.signals().accept(signal);
     }
 
     public void stop(Effect.StopChild stop) {
@@ -148,8 +197,13 @@ public final class ChildThreads {
         }
     }
 
+    private @Nullable Incarnation find(ChildKey key) {
+        Incarnation entity = this.inRanges.get(key);
+        return (entity != null) ? entity : this.running.get(key);
+    }
+
     private @Nullable Incarnation find(ChildKey key, long epoch, int number) {
-        Incarnation incarnation = this.running.get(key);
+        Incarnation incarnation = find(key);
         return (incarnation != null && incarnation.is(epoch, number)) ? incarnation : null;
     }
 
@@ -216,10 +270,11 @@ public final class ChildThreads {
                             + " Make sure that it returns when it is interrupted:\n" + stack,
                     incarnation.key(), incarnation.context().spec().shutdown());
             this.stuck.add(incarnation.key());
-            if (!this.running.containsKey(incarnation.key())) {
+            if (!isAlive(incarnation.key())) {
                 this.stuck.remove(incarnation.key());
             }
-            this.host.signals()
+            incarnation.host()
+                .signals()
                 .accept(new CoordinatorInput.ChildStuck(incarnation.key(), epoch, incarnation.number(), stack));
         }
     }
@@ -230,7 +285,7 @@ public final class ChildThreads {
      * @param standingBy whether to include a standby replica
      */
     public @Nullable ChildMailbox mailbox(ChildKey key, boolean standingBy) {
-        Incarnation incarnation = this.running.get(key);
+        Incarnation incarnation = find(key);
         return (incarnation == null || incarnation.context().role() == Role.PASSIVE && !standingBy) ? null
                 : incarnation.mailbox();
     }
@@ -247,7 +302,7 @@ public final class ChildThreads {
      * briefly.
      */
     public CompletionStage<?> verifyState(ChildKey key) {
-        Incarnation incarnation = this.running.get(key);
+        Incarnation incarnation = find(key);
         return (incarnation != null) ? incarnation.claim().loader().verify() : CompletableFuture.allOf();
     }
 
@@ -270,12 +325,38 @@ public final class ChildThreads {
      * thread.
      */
     public Set<ChildKey> alive() {
-        return Set.copyOf(this.running.keySet());
+        Set<ChildKey> keys = new HashSet<>(this.running.keySet());
+        keys.addAll(keysInRanges());
+        return keys;
+    }
+
+    /** Return the children that have their own records, as a live view. */
+    public Set<ChildKey> keysWithRecords() {
+        return Collections.unmodifiableSet(this.running.keySet());
+    }
+
+    /** Return the entities that run within ranges, as a live view. */
+    public Set<ChildKey> keysInRanges() {
+        return Collections.unmodifiableSet(this.inRanges.keySet());
+    }
+
+    /** Describe an entity that runs within a range on this member. */
+    public @Nullable ChildRecord recordInRange(ChildKey key) {
+        Incarnation entity = this.inRanges.get(key);
+        return (entity != null) ? entity.toRecord(isStuck(key) ? Claim.State.STUCK : Claim.State.RUNNING) : null;
+    }
+
+    public List<ChildRecord> stuckInRanges() {
+        return this.stuck.stream().map(this::recordInRange).flatMap(Stream::ofNullable).toList();
+    }
+
+    public int size() {
+        return this.running.size() + this.inRanges.size();
     }
 
     /** Return whether this member is leaving and has no children left. */
     public boolean isDrained() {
-        return this.running.isEmpty() && this.host.shutdownFlag().isShuttingDown();
+        return size() == 0 && this.host.shutdownFlag().isShuttingDown();
     }
 
     /**
@@ -283,7 +364,7 @@ public final class ChildThreads {
      * thread.
      */
     public boolean isAlive(ChildKey key) {
-        return this.running.containsKey(key);
+        return find(key) != null;
     }
 
     /**
@@ -296,7 +377,17 @@ public final class ChildThreads {
 
     /** Interrupt all children without waiting for them. May be called from any thread. */
     public void interruptAll() {
+        this.interrupted = true;
         this.running.values().forEach(Incarnation::interrupt);
+        this.inRanges.values().forEach(Incarnation::interrupt);
+    }
+
+    /**
+     * Return whether {@link #interruptAll()} has been called, after which no entity may
+     * be activated.
+     */
+    public boolean isInterrupted() {
+        return this.interrupted;
     }
 
     /** Start monitoring the children's threads. */

@@ -170,7 +170,7 @@ public final class ExecutionState implements StateOwner {
 
     private boolean isLimited() {
         Long end = this.limit;
-        return end != null && System.nanoTime() - end >= 0;
+        return end != null && System.nanoTime() - end >= 0 || this.lease.isLimited();
     }
 
     /**

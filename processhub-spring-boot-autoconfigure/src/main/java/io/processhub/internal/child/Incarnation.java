@@ -8,7 +8,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -16,6 +15,7 @@ import io.processhub.AlarmListener;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildLifecycle;
+import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Handover;
 import io.processhub.Role;
@@ -174,11 +174,19 @@ public final class Incarnation implements TimedChild {
         return this.start.claim().incarnation();
     }
 
+    ChildHost host() {
+        return this.host;
+    }
+
+    ChildRecord toRecord(Claim.State state) {
+        return this.start.toRecord(state);
+    }
+
     private String name() {
         return this.host.hubId() + "/" + LogText.inLine(key()) + "#" + number();
     }
 
-    private Thread thread() {
+    Thread thread() {
         return this.executionState.thread();
     }
 
@@ -393,12 +401,6 @@ public final class Incarnation implements TimedChild {
     @Override
     public ChildMailbox mailbox() {
         return this.mailbox;
-    }
-
-    /** Apply an action to the main thread and to each thread that is executing a call. */
-    void forEachThread(BiConsumer<ChildKey, Thread> action) {
-        action.accept(key(), thread());
-        this.mailbox.forEachThread((calling) -> action.accept(key(), calling));
     }
 
     boolean isAlive() {

@@ -36,7 +36,16 @@ public final class LeaseDeadline {
 
     private final Duration renewalTimeout;
 
+    /** The member's lease, which is this object unless it belongs to a range. */
+    private final LeaseDeadline member;
+
     private volatile long end;
+
+    /**
+     * The {@link System#nanoTime()} at which a range must stop even if the member's lease
+     * is valid.
+     */
+    private volatile @Nullable Long limit;
 
     /**
      * Create a lease that has not been granted yet.
@@ -48,6 +57,29 @@ public final class LeaseDeadline {
         this.required = required;
         this.renewalTimeout = renewalTimeout;
         this.end = required ? System.nanoTime() : NEVER;
+        this.member = this;
+    }
+
+    /** Create the lease that the entities of one range share. */
+    LeaseDeadline(LeaseDeadline member) {
+        this.clock = member.clock;
+        this.required = member.required;
+        this.renewalTimeout = member.renewalTimeout;
+        this.member = member;
+    }
+
+    /** Set or remove the deadline of a range. */
+    public void limit(@Nullable Instant until) {
+        this.limit = (until != null) ? nanosAt(until) : null;
+    }
+
+    boolean isLimited() {
+        Long deadline = this.limit;
+        return deadline != null && System.nanoTime() - deadline >= 0;
+    }
+
+    public boolean isValid() {
+        return !isExpired() && !isLimited();
     }
 
     public synchronized void renew(Instant until) {
@@ -64,7 +96,7 @@ public final class LeaseDeadline {
      * no lease is required.
      */
     public @Nullable Duration remaining() {
-        return this.required ? Duration.ofNanos(Math.max(0, this.end - System.nanoTime())) : null;
+        return this.required ? Duration.ofNanos(Math.max(0, this.member.end - System.nanoTime())) : null;
     }
 
     /** Return whether children may run only while a quorum confirms the lease. */
@@ -73,7 +105,7 @@ public final class LeaseDeadline {
     }
 
     boolean isExpired() {
-        return this.required && System.nanoTime() - this.end >= 0;
+        return this.required && System.nanoTime() - this.member.end >= 0;
     }
 
     /**
@@ -82,7 +114,7 @@ public final class LeaseDeadline {
      * @return whether the lease is valid
      */
     boolean await() {
-        return await(this.renewalTimeout, () -> true);
+        return this.member.await(this.renewalTimeout, () -> true);
     }
 
     /**
@@ -92,7 +124,7 @@ public final class LeaseDeadline {
      * @return whether the lease is valid
      */
     boolean await(BooleanSupplier undecided) {
-        return await(this.renewalTimeout.multipliedBy(DECISION_TIMEOUT_FACTOR), undecided);
+        return this.member.await(this.renewalTimeout.multipliedBy(DECISION_TIMEOUT_FACTOR), undecided);
     }
 
     /**

@@ -10,6 +10,7 @@ import io.processhub.ChildKey;
 import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.Member;
+import io.processhub.internal.hub.LocalHub;
 
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -49,8 +50,7 @@ public final class ChildRoutes {
     }
 
     private static Optional<Member> holder(ChildKey child, Hub hub) {
-        return hub.registry()
-            .find(child)
+        return ((hub instanceof LocalHub local) ? local.placementOf(child) : hub.registry().find(child))
             .flatMap((row) -> row.active())
             .map(Claim::member)
             .flatMap((id) -> hub.members().stream().filter((member) -> member.id().equals(id)).findFirst());

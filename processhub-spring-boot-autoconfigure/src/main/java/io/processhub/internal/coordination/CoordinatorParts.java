@@ -112,7 +112,7 @@ final class CoordinatorParts {
         this.lateStarts = new LateStarts(member, view, calls, settings.tombstoneRetention());
         this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.lateStarts);
         this.startHandler = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles,
-                this.restarts, times, this.registry.firstSync());
+                times, this.registry.firstSync());
         this.stops = new StopRequests(member, view, calls, this.quorum);
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings);
@@ -139,7 +139,8 @@ final class CoordinatorParts {
     /** Return an upper bound for all epochs that are known to have been granted. */
     private long highestEpoch() {
         long[] highest = { Math.max(this.member.freshEpoch(), this.quorum.table().highestEpoch()) };
-        this.registry.view().forEach((row) -> highest[0] = Math.max(highest[0], row.epoch()));
+        this.registry.view()
+            .forEach((row) -> highest[0] = Math.max(highest[0], Roles.lastEpoch(row.key(), row.epoch())));
         return highest[0];
     }
 

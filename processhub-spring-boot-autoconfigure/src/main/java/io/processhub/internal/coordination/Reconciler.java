@@ -176,10 +176,9 @@ final class Reconciler {
     private void reconcile(ChildKey key) {
         ChildRecord row = this.registry.view().get(key);
         this.moveRequests.reconcile(key, row);
-        if (this.registry.calls().isBusy(key) || this.registry.calls().writeDeferred(key) || repeatStop(row)
-                || this.stops.reconcile(key, row) || this.lateStarts.reconcile(key, row)
-                || this.startHandler.reconcile(key, row) || this.registry.updateRequests().reconcile(key)
-                || this.pauses.reconcile(key, row)) {
+        if (this.registry.calls().isBusy(key) || repeatStop(row) || this.stops.reconcile(key, row)
+                || this.lateStarts.reconcile(key, row) || this.startHandler.reconcile(key, row)
+                || this.registry.updateRequests().reconcile(key) || this.pauses.reconcile(key, row)) {
             return;
         }
         if (row == null) {

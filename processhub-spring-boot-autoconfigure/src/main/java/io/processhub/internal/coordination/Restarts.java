@@ -14,7 +14,6 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
 import io.processhub.RestartPolicy;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -156,25 +155,17 @@ final class Restarts {
      * member that runs the child restarts it when it sees the updated record.
      */
     void restart(CoordinatorInput.Restart request) {
-        // The map may not have the record of a recently activated entity yet.
-        restart(request, ChildTraits.of(request.key()).startsOnDemand());
-    }
 
-    private void restart(CoordinatorInput.Restart request, boolean writeFirst) {
         ChildRecord row = this.registry.view().get(request.key());
         Claim claim = (row == null || row.isRemoved()) ? null : row.claimOf(request.holder());
         if (row == null || claim == null || claim.epoch() != request.epoch()) {
             return;
         }
         if (this.registry.calls().isBusy(request.key())) {
-            this.member.later(this.retryDelay, () -> restart(request, writeFirst));
+            this.member.later(this.retryDelay, () -> restart(request));
             return;
         }
-        if (writeFirst) {
-            this.registry.calls().restore(row);
-            this.member.later(this.retryDelay.dividedBy(10), () -> restart(request, false));
-            return;
-        }
+
         this.registry.calls()
             .add(new RegistryCommand.Update(request.key(), claim.member(), claim.epoch(), Claim.State.RUNNING,
                     claim.incarnation() + 1, claim.error()));

@@ -73,10 +73,19 @@ final class Roles {
      * @param above the child's latest epoch
      */
     long epochFor(ChildKey key, Role role, long above, long preferred) {
+        long last = lastEpoch(key, above);
+        long next = Math.max(preferred, last + 1);
         if (isFenced(role)) {
-            return this.quorum.grants().epochFor(key, above, preferred);
+            return this.quorum.grants().epochFor(key, last, next);
         }
-        return mayAdd(key) ? preferred : 0;
+        return mayAdd(key) ? next : 0;
+    }
+
+    /**
+     * Return the highest epoch that may have been used under a claim with the given one.
+     */
+    static long lastEpoch(ChildKey key, long epoch) {
+        return epoch + ChildTraits.of(key).reservedEpochs();
     }
 
     /**
@@ -84,10 +93,11 @@ final class Roles {
      * be transferred yet.
      */
     long epochForTransfer(ChildRecord row, Role role, MemberId to) {
+        long last = lastEpoch(row.key(), row.epoch());
         if (isFenced(role)) {
-            return this.quorum.grants().epochForHandover(row.key(), to, row.epoch());
+            return this.quorum.grants().epochForHandover(row.key(), to, last);
         }
-        return mayAdd(row.key()) ? row.epoch() + 1 : 0;
+        return mayAdd(row.key()) ? last + 1 : 0;
     }
 
     /**

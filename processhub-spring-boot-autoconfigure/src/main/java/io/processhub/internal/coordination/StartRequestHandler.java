@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -24,7 +23,6 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
-import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -65,8 +63,6 @@ final class StartRequestHandler {
 
     private final Roles roles;
 
-    private final Restarts restarts;
-
     private final LeaseTimes times;
 
     private final FirstSync firstSync;
@@ -74,9 +70,9 @@ final class StartRequestHandler {
     private final Map<ChildKey, Deque<Order>> orders = new HashMap<>();
 
     StartRequestHandler(LocalMember member, LocalChildren children, MapCalls calls, QuorumProtocol quorum,
-            StrategyCalls strategies, Roles roles, Restarts restarts, LeaseTimes times, FirstSync firstSync) {
+            StrategyCalls strategies, Roles roles, LeaseTimes times, FirstSync firstSync) {
         this.firstSync = firstSync;
-        this.restarts = restarts;
+
         this.member = member;
         this.children = children;
         this.calls = calls;
@@ -182,7 +178,7 @@ final class StartRequestHandler {
 
     /**
      * Advance the requests for a child.
-     * @return whether a registry command was issued, or the child was started
+     * @return whether a registry command was issued
      */
     boolean reconcile(ChildKey key, @Nullable ChildRecord row) {
         Deque<Order> waiting = this.orders.get(key);
@@ -198,38 +194,11 @@ final class StartRequestHandler {
                 return false;
             }
             else {
-                return activateWithinRange(order, row) || call(order, row);
+                return call(order, row);
             }
         }
         this.orders.remove(key);
         return false;
-    }
-
-    /**
-     * Start an entity without waiting for the voters or the map, and return whether this
-     * member's ranges permit that.
-     */
-    private boolean activateWithinRange(Order first, @Nullable ChildRecord row) {
-        ChildKey key = first.spec.key();
-        if (!ChildTraits.of(key).startsOnDemand() || row != null && !row.isSettled() || this.children.has(key)
-                || this.member.isDraining() || !this.roles.isFenced(Role.ACTIVE) || !this.strategies.usesRanges()
-                || !this.member.membership().self().knows(first.spec.type())) {
-            return false;
-        }
-        long epoch = this.quorum.grants()
-            .grantWithinRange(key, (row == null) ? 0 : row.epoch(),
-                    () -> this.strategies.ownedHere(EntityRanges.groupOf(key)));
-        if (epoch == 0) {
-            return false;
-        }
-        ChildRecord created = this.calls.createLocally(
-                new RegistryCommand.Create(first.spec, first.request, this.member.self(), Role.ACTIVE, epoch, false));
-        this.restarts.start(created, created.claims().getFirst());
-        for (Order order : Objects.requireNonNull(this.orders.remove(key))) {
-            order.confirmed = true;
-            tryRespond(order, created);
-        }
-        return true;
     }
 
     /**

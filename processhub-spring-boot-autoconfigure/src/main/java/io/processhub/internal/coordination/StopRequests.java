@@ -17,7 +17,6 @@ import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.StopResult;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
@@ -270,7 +269,8 @@ final class StopRequests {
 
     private void onResponse(ChildKey key, long now, @Nullable Long startId, @Nullable ChildRecord row) {
         ChildRecord known = this.view.get(key);
-        if (row == null && known != null && !known.isSettled() || isActivatedSince(row, known)) {
+        if (known != null && ((row == null) ? !known.isSettled()
+                : !known.isRemoved() && known.isNewerThan(row) && row.isSettled())) {
             return;
         }
         for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
@@ -288,15 +288,6 @@ final class StopRequests {
                 notFound(key, stop);
             }
         }
-    }
-
-    /**
-     * Return whether the map still lacks the latest activation of an entity. The removal
-     * is repeated when it has that record.
-     */
-    private static boolean isActivatedSince(@Nullable ChildRecord mapped, @Nullable ChildRecord known) {
-        return mapped != null && known != null && !known.isRemoved() && known.isNewerThan(mapped)
-                && ChildTraits.of(known.key()).startsOnDemand();
     }
 
     /**

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.processhub.ChildError;
@@ -96,15 +95,6 @@ final class StrategyCalls {
                 this.member.membership().up().stream().filter((other) -> !other.id().equals(self)).toList()));
     }
 
-    /** Return the keys that this member owns; none if the strategy fails. */
-    List<ChildKey> ownedHere(List<ChildSpec> specs) {
-        Map<ChildKey, List<Member>> selected = Objects.requireNonNullElse(owners(specs), Map.of());
-        return specs.stream()
-            .map(ChildSpec::key)
-            .filter((key) -> ClaimDecisions.ownerIndex(selected.getOrDefault(key, List.of()), this.member.self()) == 0)
-            .toList();
-    }
-
     /** Return the error for a child that has no owner. */
     ChildError noOwner(ChildKey key) {
         return new ChildError.Refused(key,
@@ -134,11 +124,6 @@ final class StrategyCalls {
      */
     boolean trustsCaller() {
         return this.distributionGuard.invoke(() -> this.owners.get().distribution().trustsCaller(), false);
-    }
-
-    /** Return whether all entities of a range have the same, single owner. */
-    boolean usesRanges() {
-        return this.owners.get().usesRanges() && copies() == 1;
     }
 
     /** Return whether ownership depends on the load of the members. */

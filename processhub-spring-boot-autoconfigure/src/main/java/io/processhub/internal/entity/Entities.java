@@ -12,19 +12,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-import io.processhub.ChildError;
 import io.processhub.ChildKey;
-import io.processhub.ChildSpec;
-import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import io.processhub.ProcessHubException;
-import io.processhub.StartResult;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.HubStores;
@@ -51,9 +46,11 @@ public final class Entities {
 
     private final Supplier<List<Member>> members;
 
-    private final RegistryView view;
+    private final Predicate<ChildKey> active;
 
-    private final Function<List<ChildSpec>, CompletableFuture<StartResult>> requests;
+    private final Function<ChildKey, CompletionStage<?>> requests;
+
+    private final Predicate<ChildKey> responsible;
 
     private final ChildTypes types;
 
@@ -67,35 +64,19 @@ public final class Entities {
 
     private final List<Poller> pollers = new CopyOnWriteArrayList<>();
 
-    public Entities(MemberId self, Supplier<List<Member>> members, RegistryView view,
-            Function<List<ChildSpec>, CompletableFuture<StartResult>> requests, ChildTypes types,
+    public Entities(MemberId self, Supplier<List<Member>> members, Predicate<ChildKey> active,
+            Function<ChildKey, CompletionStage<?>> requests, Predicate<ChildKey> responsible, ChildTypes types,
             StateSettings states) {
         this.self = self;
         this.maintenance = new EntityMaintenance(states, types);
         this.members = members;
-        this.view = view;
+        this.active = active;
+        this.responsible = responsible;
         this.requests = requests;
         this.types = types;
         this.store = states.store();
         this.clock = states.entities().clock();
         this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, MAX_BACKLOG);
-    }
-
-    /**
-     * Activate an entity unless it is active.
-     * @return a stage that completes with the entity's claim if it was already active,
-     * and otherwise with {@code null}. It fails if the entity cannot be activated now.
-     */
-    public CompletionStage<@Nullable Claim> activate(ChildKey key) {
-        return this.requests.apply(List.of(EntityKeys.spec(key))).thenCompose((result) -> {
-            if (result.errors().isEmpty()) {
-                return CompletableFuture.<@Nullable Claim>completedFuture(null);
-            }
-            ChildError error = result.errors().getFirst();
-            return (error instanceof ChildError.AlreadyExists exists)
-                    ? CompletableFuture.completedFuture(exists.holders().stream().findFirst().orElse(null))
-                    : CompletableFuture.failedFuture(new ProcessHubException(error.message()));
-        });
     }
 
     /**
@@ -174,7 +155,7 @@ public final class Entities {
 
         @Override
         public void poll() throws InterruptedException, ExecutionException, TimeoutException {
-            List<String> polled = this.alarmed.stream().filter(Entities.this::isPoller).toList();
+            List<String> polled = this.alarmed;
             if (polled.isEmpty()) {
                 idle();
                 return;
@@ -186,14 +167,17 @@ public final class Entities {
             Duration step = Duration.between(Objects.requireNonNullElse(this.lastPoll, now), now);
             this.elapsed = this.elapsed.plus((step.compareTo(DueWork.INTERVAL) > 0) ? step : DueWork.INTERVAL);
             this.lastPoll = now;
-            List<ChildKey> selected = this.backlog.select(this.index.due(now),
-                    (key) -> EntityKeys.isEntity(key) && polled.contains(EntityKeys.type(key)),
-                    (key) -> Entities.this.view.find(key).isPresent(), now, this.elapsed);
+            List<ChildKey> selected = this.backlog.select(this.index.due(now), (key) -> EntityKeys.isEntity(key)
+                    && polled.contains(EntityKeys.type(key)) && Entities.this.responsible.test(key),
+                    Entities.this.active, now, this.elapsed);
             this.status = this.backlog.status();
             if (!selected.isEmpty()) {
                 // Wait, because the next poll would take a pending activation for a
                 // failed one.
-                Entities.this.requests.apply(selected.stream().map(EntityKeys::spec).toList())
+                CompletableFuture
+                    .allOf(selected.stream()
+                        .map((key) -> Entities.this.requests.apply(key).toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
                     .get(ACTIVATION_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
             }
         }

@@ -3,6 +3,7 @@ package io.processhub.internal.hub;
 import java.util.List;
 
 import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.runtime.Cluster;
@@ -26,6 +27,7 @@ record CallerEventDispatcher(HubRun run, WorkerView workers, Cluster cluster) im
     @Override
     public void received(Message message) {
         switch (message) {
+            case EntityMessage entities -> this.run.entityRequests().directory().receive(entities);
             case CallMessage call -> this.run.calls().receive(call);
             case Message.Watching watching -> this.run.notifications().receive(watching);
             case Message.RegistryBuckets buckets -> this.workers.receive(buckets);

@@ -4,19 +4,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 import io.processhub.ChildEnding;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.RegistryMap;
@@ -30,16 +32,70 @@ record ChildLocator(MemberId self, HubCoordinator coordinator, Ownership ownersh
         RequestGate gate) {
 
     @Nullable MemberId activatingMember(ChildKey key) {
-        if (!ChildTraits.of(key).startsOnDemand() || !this.coordinator.quorum().held()
+        if (!EntityKeys.isEntity(key) || !this.coordinator.quorum().held()
                 || !this.coordinator.effectiveSettings().strategies().usesRanges()) {
             return null;
         }
-        List<Member> owners = this.ownership.distribution()
-            .owners(List.of(EntityKeys.spec(key)), this.coordinator.acceptingMembers(), 1)
-            .getOrDefault(key, List.of());
+        List<Member> owners = owners(key);
         // A call for this member stays queued, so that a timeout can report it as not
         // executed.
         return (owners.isEmpty() || owners.getFirst().id().equals(this.self)) ? null : owners.getFirst().id();
+    }
+
+    /** Return the record of a child, or that of an entity's range. */
+    @Nullable ChildRecord recordOf(ChildKey key) {
+        return EntityRanges.recordOf(key, this.view::get, this.coordinator.effectiveSettings().usesRanges());
+    }
+
+    /**
+     * Return whether this member does the background work for a child. That is the task
+     * of its holder. Without one, it falls to an entity's owner, or else to the oldest
+     * member.
+     */
+    boolean isResponsibleFor(ChildKey key) {
+        ChildRecord row = recordOf(key);
+        Claim active = (row == null || row.isRemoved()) ? null : row.active().orElse(null);
+        if (active != null) {
+            return active.member().equals(this.self);
+        }
+        // Other strategies may select a different owner on each member.
+        boolean entity = EntityKeys.isEntity(key);
+        List<Member> owners = (entity && this.coordinator.effectiveSettings().strategies().usesRanges()) ? owners(key)
+                : List.of();
+        List<Member> staying = this.coordinator.members().stream().filter((member) -> !member.isLeaving()).toList();
+        return Stream
+            .of(owners.stream(), staying.stream().filter((member) -> entity && member.knows(EntityKeys.type(key))),
+                    staying.stream())
+            .flatMap((members) -> members)
+            .limit(1)
+            .anyMatch((member) -> member.id().equals(this.self));
+    }
+
+    /**
+     * Return whether a key is that of an entity that runs, or would run, within its
+     * range.
+     */
+    boolean isInRange(ChildKey key) {
+        return EntityKeys.isEntity(key) && this.coordinator.effectiveSettings().usesRanges()
+                && this.view.find(key).isEmpty();
+    }
+
+    /**
+     * Return the only member that can know an entity. A new range runs on its owner
+     * before this member has its record.
+     */
+    MemberId rangeHolder(ChildKey entity) {
+        return this.view.find(EntityRanges.of(entity))
+            .flatMap(ChildRecord::active)
+            .map(Claim::member)
+            .or(() -> owners(entity).stream().map(Member::id).findFirst())
+            .orElse(this.self);
+    }
+
+    private List<Member> owners(ChildKey entity) {
+        return this.ownership.distribution()
+            .owners(List.of(EntityKeys.spec(entity)), this.coordinator.acceptingMembers(), 1)
+            .getOrDefault(entity, List.of());
     }
 
     CompletionStage<@Nullable ChildRecord> read(ChildKey key) {
@@ -68,7 +124,8 @@ record ChildLocator(MemberId self, HubCoordinator coordinator, Ownership ownersh
 
     boolean isClaimed(ChildKey key) {
         ChildRecord row = this.view.get(key);
-        return row != null && row.claimOf(this.self) != null;
+        return row != null && row.claimOf(this.self) != null
+                || EntityKeys.isEntity(key) && isClaimed(EntityRanges.of(key));
     }
 
 }

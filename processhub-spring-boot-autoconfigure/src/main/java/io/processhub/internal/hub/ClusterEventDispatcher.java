@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 
@@ -39,6 +40,7 @@ record ClusterEventDispatcher(HubRun run, StateMaintenance maintenance, SourceRe
             case Message.Watching watching -> this.run.notifications().receive(watching);
             case Message.PollWorker poll -> this.callers.receive(poll);
             case Message.Stalls report -> this.run.stalls().receive(report);
+            case EntityMessage entities -> this.run.entityRequests().directory().receive(entities);
             case CallMessage call -> this.run.calls().receive(call);
             case Message.Operate command -> this.run.operatorCommands().receive(command);
             case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);

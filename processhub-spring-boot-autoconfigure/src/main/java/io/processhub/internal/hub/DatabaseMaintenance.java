@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.entity.DueWork;
@@ -108,8 +110,10 @@ final class DatabaseMaintenance implements DueWork.Source {
     }
 
     private void sweep() {
+        Map<ChildKey, Optional<ChildRecord>> active = this.run.registry()
+            .findEntities(this.empty.stream().map(Map.Entry::getKey).toList());
         this.empty.stream()
-            .filter((row) -> this.run.registry().find(row.getKey()).isEmpty())
+            .filter((row) -> Optional.empty().equals(active.get(row.getKey())))
             .forEach((row) -> this.store.rows().removeIfEmpty(row.getKey(), row.getValue()));
         if (this.sweptUpTo == null && this.sweepDue) {
             this.sweepDue = false;

@@ -135,7 +135,7 @@ final class Drain {
      * after the hub has stopped.
      */
     void sayGoodbye(List<Member> members, Cluster cluster) throws InterruptedException {
-        if (this.threads.alive().isEmpty()) {
+        if (this.threads.size() == 0) {
             members.stream()
                 .filter((member) -> !member.id().equals(this.self))
                 .forEach((member) -> cluster.send(member.node(), new Message.Goodbye(this.self)));
@@ -176,7 +176,7 @@ final class Drain {
             reportLeft(timeout);
         }
         this.threads.interruptAll();
-        if (Polling.await(() -> this.threads.alive().isEmpty(), STOP_TIMEOUT)) {
+        if (Polling.await(() -> this.threads.size() == 0, STOP_TIMEOUT)) {
             Polling.await(this.quiet, REDIRECT_TIMEOUT);
             log.info("Hub {}: Leaving after {} ms{}", this.hubId,
                     Duration.ofNanos(System.nanoTime() - begin).toMillis(),

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -20,6 +20,7 @@ import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
@@ -53,7 +54,7 @@ final class EffectExecutor {
 
     private final Runnable drained;
 
-    private final Consumer<ProcessHubEvent> events;
+    private final LocalRanges ranges;
 
     private final ChildThreads threads;
 
@@ -69,7 +70,7 @@ final class EffectExecutor {
     private final Map<String, List<Message>> outgoing = new LinkedHashMap<>();
 
     EffectExecutor(String hubId, Cluster cluster, RegistryMap map, Arbiter arbiter, RegistryView view,
-            Requests requests, Runnable drained, Consumer<ProcessHubEvent> events, ChildThreads threads,
+            Requests requests, Runnable drained, LocalRanges ranges, ChildThreads threads,
             CheckpointCleaner checkpointCleaner, Consumer<CoordinatorInput> signals) {
         this.hubId = hubId;
         this.failures = new FailureLog(hubId, System::nanoTime);
@@ -79,7 +80,7 @@ final class EffectExecutor {
         this.view = view;
         this.requests = requests;
         this.drained = drained;
-        this.events = events;
+        this.ranges = ranges;
         this.threads = threads;
         this.checkpointCleaner = checkpointCleaner;
         this.signals = signals;
@@ -96,7 +97,9 @@ final class EffectExecutor {
                 flushMessages();
             }
             try {
-                execute(effect);
+                if (!this.ranges.execute(effect)) {
+                    execute(effect);
+                }
             }
             catch (RuntimeException | Error ex) {
                 failed(effect, ex);
@@ -173,13 +176,16 @@ final class EffectExecutor {
                 {
                 }
         }
-        this.events.accept(event);
+        this.ranges.publish(event);
     }
 
     private String childrenHere() {
-        Set<ChildKey> here = this.threads.alive();
-        return here.size() + " " + here.stream().limit(MAX_LISTED).toList()
-                + ((here.size() > MAX_LISTED) ? " and more" : "");
+        int count = this.threads.size();
+        return count + " "
+                + Stream.concat(this.threads.keysWithRecords().stream(), this.threads.keysInRanges().stream())
+                    .limit(MAX_LISTED)
+                    .toList()
+                + ((count > MAX_LISTED) ? " and more" : "");
     }
 
     private void publish(ProcessHubEvent.RedistributionEnded ended) {

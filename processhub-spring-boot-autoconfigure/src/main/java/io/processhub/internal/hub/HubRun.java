@@ -3,7 +3,6 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,6 +28,7 @@ import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.entity.Entities;
+import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.mailbox.ChildMailbox;
@@ -41,10 +41,16 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.query.WatchNotifications;
 import io.processhub.internal.query.Watches;
+import io.processhub.internal.range.EntityDirectory;
+import io.processhub.internal.range.EntityEvents;
+import io.processhub.internal.range.LocalRanges;
+import io.processhub.internal.range.RangeConversion;
+import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.BackgroundWork;
@@ -125,6 +131,12 @@ final class HubRun {
     private final HubCalls calls;
 
     private final Entities entities;
+
+    private final LocalRanges ranges;
+
+    private final RangeConversion conversion;
+
+    private final EntityRequests entityRequests;
 
     private final DueWork dueWork = new DueWork(this::isReady);
 
@@ -213,17 +225,16 @@ final class HubRun {
         this.operatorCommands = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate,
                 cluster, this::operate, this.executor);
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
-        this.entities = new Entities(self.id(), this.coordinator::members, this.view, this.requests::activate, types,
-                states);
-        IncomingCalls incoming = new IncomingCalls(self.id(), this.view, this::mailbox, this::activateForCaller,
-                types.json());
+        this.entities = new Entities(self.id(), this.coordinator::members, (key) -> threads().isAlive(key),
+                this::activateForCaller, this.locator::isResponsibleFor, types, states);
+        IncomingCalls incoming = new IncomingCalls(self.id(), this.locator::recordOf, this::mailbox,
+                this::activateForCaller, types.json());
         ChildObserver guardedObserver = new GuardedObserver(
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
-        this.calls = new HubCalls(this.hubId,
-                (this.workers != null) ? this.workers.routes(this.locator)
-                        : new CallRoutes(self.id(), this.view, this.coordinator::members,
-                                () -> this.coordinator.quorum().held(), this.locator::read, this.entities::activate,
-                                this.locator::activatingMember, this::isRejoining),
+        this.calls = new HubCalls(this.hubId, (this.workers != null) ? this.workers.routes(this.locator)
+                : new CallRoutes(self.id(), this.locator::recordOf, this.coordinator::members,
+                        () -> this.coordinator.quorum().held(), this.locator::read,
+                        (key) -> entityRequests().start(key), this.locator::activatingMember, this::isRejoining),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
         this.delivery = new MessageDelivery(self.id(), states, types.json(), this.calls, (key) -> mailbox(key, false));
@@ -241,22 +252,35 @@ final class HubRun {
                         this.calls::merge, this::onChildInput, listener, strategies, leaving,
                         new ExecutionMonitor(execution), this.childTimers, this.delivery::deliver),
                 this.locator::isClaimed);
+        RangeRules rules = new RangeRules(self.id(), this.view,
+                (this.workers != null) ? this.workers::membersWithSelf : this.coordinator::members,
+                this.coordinator.effectiveSettings()::usesRanges);
+        EntityEvents events = new EntityEvents(self.id(), listener, cluster);
+        Reactivation reactivation = new Reactivation(this.background, this.calls);
+        this.ranges = new LocalRanges(this.threads, rules, clock, () -> !isRejoining(System.nanoTime()), events,
+                reactivation::request);
+        this.conversion = new RangeConversion(rules, this.threads.host(),
+                () -> this.coordinator.quorum().held() && this.coordinator.knowsAllNodes(),
+                (keys) -> this.requests.stopUnchecked(keys, Ending.BY_HUB), reactivation::request);
+        this.entityRequests = new EntityRequests(this.locator, this.requests, this.ranges,
+                new EntityDirectory(rules, this.ranges, this.threads, events, cluster), reactivation);
+        this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads, this.entityRequests,
+                () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.stalls = new StallReports(self.id(), this.coordinator, this.threads, cluster);
-        this.maintenance = new StateMaintenance(this.threads, checkpoints, types, cluster::isMerging,
-                new PassivatedEntityLoss(this.view, checkpoints, types));
+        this.maintenance = new StateMaintenance(this.threads, this.ranges, checkpoints, types, cluster::isMerging,
+                new PassivatedEntityLoss(this.registry, checkpoints, types));
         DurableStateStore durable = this.store.durable();
         this.databaseMaintenance = (durable != null && durable.children() != null)
                 ? new DatabaseMaintenance(this, checkpoints,
                         new RegistryComparison(durable, this.view, map, this::post), this.maintenance::verifySoon)
                 : null;
-        this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads,
-                () -> this.gate.isOpen() && this.coordinator.quorum().held());
+
         this.drain = new Drain(this.hubId, self.id(), this.view, this.threads, leaving,
                 () -> this.calls.isQuiet() && cluster.isIdle());
 
         this.departure = new Departure(this.hubId, this, this.drain, arbiter, listener);
         EffectExecutor performer = new EffectExecutor(this.hubId, cluster, map, arbiter, this.view, this.requests,
-                this.departure::drained, listener, this.threads,
+                this.departure::drained, this.ranges, this.threads,
                 new CheckpointCleaner(states.store(), types, this.view, this.lease.isRequired()), this::post);
         this.loop = new HubLoop(this.hubId, this.coordinator, (effects) -> {
             updateQuorumGuard(guard);
@@ -293,12 +317,12 @@ final class HubRun {
         return this.gate.isOpen() && this.coordinator.quorum().held() && !isRejoining(System.nanoTime());
     }
 
-    /**
-     * A leaving member returns the calls at once, because it may be gone before the
-     * activation ends.
-     */
     private CompletionStage<?> activateForCaller(ChildKey key) {
-        return this.gate.isOpen() ? this.entities.activate(key) : CompletableFuture.allOf();
+        return this.entityRequests.activateHere(key);
+    }
+
+    EntityRequests entityRequests() {
+        return this.entityRequests;
     }
 
     private @Nullable ChildMailbox mailbox(ChildKey key, boolean standingBy) {
@@ -308,7 +332,7 @@ final class HubRun {
     /** Handle an input from a child. Called on the child's thread. */
     private void onChildInput(CoordinatorInput signal) {
         if (signal instanceof CoordinatorInput.ChildUp up) {
-            this.listener.accept(new ProcessHubEvent.ChildStarted(up.key(), up.epoch(), up.incarnation()));
+            this.ranges.publish(new ProcessHubEvent.ChildStarted(up.key(), up.epoch(), up.incarnation()));
         }
         if (signal instanceof CoordinatorInput.ChildExited && this.drain.beginsWithExit()) {
             this.gate.forward();
@@ -355,6 +379,9 @@ final class HubRun {
         }
         this.timer.add("check the stored states", this.maintenance);
         this.timer.add("fire alarms and passivate entities", this.childTimers);
+        this.timer.add("maintain the ranges", this.ranges);
+        this.timer.add("convert the ranges", this.conversion);
+        this.timer.add("report the active entities", this.entityRequests.directory().counts());
         this.loop.start();
         this.entities.open(this.dueWork);
         this.entities.startRetention(this.dueWork, this.calls);
@@ -406,7 +433,7 @@ final class HubRun {
      */
     private double shareOfChildren() {
         double share = (double) this.view.size() / this.coordinator.members().size();
-        return (share == 0) ? 0 : this.threads.alive().size() / (2 * share);
+        return (share == 0) ? 0 : this.threads.size() / (2 * share);
     }
 
     /**

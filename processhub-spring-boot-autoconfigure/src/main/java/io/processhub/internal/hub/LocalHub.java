@@ -35,6 +35,8 @@ import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Message.Operate.Operation;
 import io.processhub.internal.protocol.ScheduleKeys;
@@ -104,8 +106,8 @@ public final class LocalHub implements Hub {
         this.types = types;
         this.states = states.store();
         this.reader = new StateReader(states, types);
-        this.watches = new Watches(this.reader, (key) -> registry().find(key), () -> isAlive() && run().hasRegistry(),
-                (key) -> run().notifications().interestChanged(key));
+        this.watches = new Watches(this.reader, (key) -> run().locator().view().find(key),
+                () -> isAlive() && run().hasRegistry(), (key) -> run().notifications().interestChanged(key));
         this.runs = (number) -> new HubRun(number, settings,
                 boot(settings, cluster, weight, labels, withSchedules(application, types)), cluster, map, states, types,
                 guard, arbiter, listener, observer, execution, this.watches);
@@ -243,7 +245,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public CompletableFuture<StopResult> stop(List<ChildKey> keys) {
-        return guard(this.run.requests().stop(keys), keys::contains, "stop()");
+        return guard(this.run.entityRequests().stop(keys), keys::contains, "stop()");
     }
 
     @Override
@@ -264,8 +266,10 @@ public final class LocalHub implements Hub {
 
     @Override
     public CompletableFuture<Void> move(ChildKey key, MemberId target) {
-        return guard(this.run.requests().move(key, target),
-                (moved) -> moved.equals(key) && !target.equals(localMember().id()), "move()");
+        return guard(this.run.entityRequests().move(key, target),
+                (moved) -> (moved.equals(key) || this.run.locator().isInRange(key) && EntityKeys.isEntity(moved)
+                        && EntityRanges.of(moved).equals(EntityRanges.of(key))) && !target.equals(localMember().id()),
+                "move()");
     }
 
     @Override
@@ -354,7 +358,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public void restart(ChildKey key) {
-        this.run.requests().restart(key);
+        this.run.entityRequests().restart(key);
     }
 
     @Override
@@ -419,6 +423,13 @@ public final class LocalHub implements Hub {
      */
     public ExecutionMonitor monitor() {
         return this.run.threads().monitor();
+    }
+
+    /**
+     * Return the record of a child, or that of an entity's range, without network access.
+     */
+    public Optional<ChildRecord> placementOf(ChildKey key) {
+        return Optional.ofNullable(this.run.locator().recordOf(key)).filter((row) -> !row.isRemoved());
     }
 
     public StateReader states() {

@@ -2,15 +2,20 @@ package io.processhub.internal.hub;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.ReplicatedStateStore;
@@ -20,18 +25,18 @@ import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.StoredState;
 
 /**
- * Reports that passivated entities without a database were lost. Their IDs are lost with
- * them, so this member remembers a sample. It reports only if one of those is still
- * missing after the members of a short partition would have returned. It is polled only
- * with a quorum, by one thread.
+ * Reports that entities without a database were lost while they were passivated, or
+ * together with their member. Their IDs are lost with them, so this member remembers a
+ * sample. It reports only if one of those is still missing after the members of a short
+ * partition would have returned. It is polled only with a quorum, by one thread.
  */
 final class PassivatedEntityLoss implements DueWork.Source {
 
-    private static final int SAMPLE_SIZE = 1000;
+    private static final int SAMPLE_SIZE = 200;
 
     private static final int GRACE_POLLS = 30;
 
-    private final RegistryView view;
+    private final StatusOverlayRegistry registry;
 
     private final Checkpoints checkpoints;
 
@@ -51,8 +56,8 @@ final class PassivatedEntityLoss implements DueWork.Source {
 
     private int polls;
 
-    PassivatedEntityLoss(RegistryView view, Checkpoints checkpoints, ChildTypes types) {
-        this.view = view;
+    PassivatedEntityLoss(StatusOverlayRegistry registry, Checkpoints checkpoints, ChildTypes types) {
+        this.registry = registry;
         this.checkpoints = checkpoints;
         this.types = types.entityTypes(Object.class)
             .stream()
@@ -100,21 +105,34 @@ final class PassivatedEntityLoss implements DueWork.Source {
                 .forEach((entity) -> this.stored.add(entity.key()));
         }
         this.listed = true;
+        Map<ChildKey, Optional<ChildRecord>> active = this.registry
+            .findEntities(Stream.concat(this.seen.stream(), this.stored.stream()).distinct().toList());
         for (ChildKey key : List.copyOf(this.seen)) {
-            if (this.view.get(key) == null && this.lostAt.get() == 0) {
+            if (Optional.empty().equals(active.get(key)) && this.lostAt.get() == 0) {
                 this.seen.remove(key);
                 StoredState state = map.peek(key);
                 var _ = (state != null && StateCopy.of(state).hasContent()) ? this.stored.add(key)
                         : this.stored.remove(key);
             }
         }
-        this.stored.stream().filter((key) -> this.view.get(key) != null).forEach(this.seen::add);
+        this.stored.stream()
+            .filter((key) -> active.getOrDefault(key, Optional.empty()).isPresent())
+            .forEach(this.seen::add);
         if (hasRoom()) {
-            this.view.forEach((row) -> {
+            Consumer<ChildRecord> add = (row) -> {
                 if (hasRoom() && this.types.contains(row.spec().type())) {
                     this.seen.add(row.key());
                 }
-            });
+            };
+            this.registry.forEachRecord(add);
+            Set<String> inUse = new HashSet<>();
+            StatusOverlayRegistry.count(this.registry, (row, _) -> inUse.add(row.spec().type()));
+            this.types.stream()
+                .filter(inUse::contains)
+                .forEach((type) -> this.registry
+                    .listInRanges((_) -> true,
+                            new EntityMessage.EntityFilter("", EntityKeys.prefixOf(type), "", SAMPLE_SIZE))
+                    .forEach(add));
         }
     }
 

@@ -87,6 +87,10 @@ final class Requests {
         this.moves = new PendingFutures<>(executor);
     }
 
+    String hubId() {
+        return this.hubId;
+    }
+
     PendingFutures<StartResult> starts() {
         return this.starts;
     }
@@ -162,8 +166,8 @@ final class Requests {
     }
 
     /**
-     * Start entities that are not active. The coordinator rejects the request if there is
-     * no quorum.
+     * Start entities or their ranges. The coordinator rejects the request if there is no
+     * quorum.
      */
     CompletableFuture<StartResult> activate(List<ChildSpec> entities) {
         var call = this.starts.begin();
@@ -266,16 +270,20 @@ final class Requests {
     CompletableFuture<StopResult> stop(List<ChildKey> keys, Ending ending) {
         this.gate.requireChanges();
         OperatorCommandRouter.logOperatorRequest(this.hubId, "stop " + keys);
+        return stopUnchecked(keys, ending);
+    }
+
+    /** Stop children for the hub itself, even while this member is leaving. */
+    CompletableFuture<StopResult> stopUnchecked(List<ChildKey> keys, Ending ending) {
         var call = this.stops.begin();
         this.loop.accept(new CoordinatorInput.Stop(call.number(), keys, TIMEOUT, ending));
         return call.future();
     }
 
-    CompletableFuture<Void> move(ChildKey key, MemberId target) {
-        this.gate.requireRequests();
-        OperatorCommandRouter.logRequest(this.hubId, "move child " + key + " to " + target);
+    /** Move a child by moving a record, which is its own or that of its range. */
+    CompletableFuture<Void> move(ChildKey key, ChildKey record, MemberId target) {
         var call = this.moves.begin();
-        this.loop.accept(new CoordinatorInput.Move(call.number(), key, target));
+        this.loop.accept(new CoordinatorInput.Move(call.number(), record, target));
         return call.future().thenAccept((failure) -> failure.ifPresent((reason) -> {
             throw new ChildMoveException(key, reason);
         }));

@@ -2,6 +2,7 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -15,8 +16,11 @@ import io.processhub.internal.child.ChildThreads;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
@@ -39,7 +43,15 @@ final class StateMaintenance implements Runnable {
 
     private final ChildThreads children;
 
+    private final LocalRanges ranges;
+
     private final Checkpoints checkpoints;
+
+    /**
+     * Whether the next comparison includes the states that no change of the members can
+     * affect.
+     */
+    private final AtomicBoolean includesRows = new AtomicBoolean();
 
     private final boolean entitiesInMemory;
 
@@ -61,11 +73,12 @@ final class StateMaintenance implements Runnable {
     private volatile Runnable unsubscribe = () -> {
     };
 
-    StateMaintenance(ChildThreads children, Checkpoints checkpoints, ChildTypes types, BooleanSupplier merging,
-            PassivatedEntityLoss passivated) {
+    StateMaintenance(ChildThreads children, LocalRanges ranges, Checkpoints checkpoints, ChildTypes types,
+            BooleanSupplier merging, PassivatedEntityLoss passivated) {
         this.passivated = passivated;
         this.merging = merging;
         this.children = children;
+        this.ranges = ranges;
         this.checkpoints = checkpoints;
         this.entitiesInMemory = types.entityTypes(Object.class)
             .stream()
@@ -76,7 +89,7 @@ final class StateMaintenance implements Runnable {
         if (this.checkpoints.store().memory() instanceof ReplicatedStateStore map) {
             this.unsubscribe = map.onPartitionLost(() -> {
                 this.passivated.partitionLost();
-                verifySoon();
+                this.due.set(true);
             });
             if (this.entitiesInMemory) {
                 polling.start("check the passivated entities", this.passivated);
@@ -85,6 +98,7 @@ final class StateMaintenance implements Runnable {
     }
 
     void verifySoon() {
+        this.includesRows.set(true);
         this.due.set(true);
     }
 
@@ -103,6 +117,8 @@ final class StateMaintenance implements Runnable {
      */
     void introduced(String node) {
         if (this.introduced.add(node)) {
+            // Without a quorum, the other side may have changed the rows.
+            this.includesRows.compareAndSet(false, !this.children.host().lease().isRequired());
             this.due.set(true);
             run();
         }
@@ -126,9 +142,23 @@ final class StateMaintenance implements Runnable {
         }
     }
 
+    private Set<ChildKey> affected() {
+        this.ranges.verify();
+        boolean all = this.includesRows.getAndSet(false);
+        Set<ChildKey> keys = new HashSet<>(this.children.keysWithRecords());
+        if (all || this.entitiesInMemory) {
+            this.children.keysInRanges()
+                .stream()
+                .filter((key) -> all
+                        || !(this.checkpoints.store().mapOf(EntityKeys.type(key)) instanceof DurableStateStore))
+                .forEach(keys::add);
+        }
+        return keys;
+    }
+
     private void verify() throws InterruptedException {
-        Set<ChildKey> keys = this.due.getAndSet(false) ? this.children.alive() : Set.copyOf(this.failed);
-        this.failed.clear();
+        Set<ChildKey> keys = this.due.getAndSet(false) ? affected() : Set.copyOf(this.failed);
+        this.failed.removeAll(keys);
         Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS);
         for (ChildKey key : keys) {
             permits.acquire();

@@ -1,23 +1,36 @@
 package io.processhub.internal.hub;
 
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
+import io.processhub.Role;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry as applications and operators see it. Without a quorum, or after the hub
- * has stopped, the status of local children is no longer written to the registry, so it
- * is derived from their threads instead. Thread-safe.
+ * The registry as applications and operators see it. It shows the active entities in
+ * place of their ranges, so its lookups may wait for other members. Without a quorum, or
+ * after the hub has stopped, the status of local children is no longer written to the
+ * registry, so it is derived from their threads instead. Thread-safe.
  */
 public final class StatusOverlayRegistry implements Hub.Registry {
 
@@ -27,6 +40,8 @@ public final class StatusOverlayRegistry implements Hub.Registry {
 
     private final ChildThreads threads;
 
+    private final EntityRequests entities;
+
     private final BooleanSupplier upToDate;
 
     /**
@@ -34,10 +49,12 @@ public final class StatusOverlayRegistry implements Hub.Registry {
      * @param upToDate whether the status of local children is being written to the
      * registry
      */
-    StatusOverlayRegistry(MemberId self, RegistryView view, ChildThreads threads, BooleanSupplier upToDate) {
+    StatusOverlayRegistry(MemberId self, RegistryView view, ChildThreads threads, EntityRequests entities,
+            BooleanSupplier upToDate) {
         this.self = self;
         this.view = view;
         this.threads = threads;
+        this.entities = entities;
         this.upToDate = upToDate;
     }
 
@@ -46,17 +63,48 @@ public final class StatusOverlayRegistry implements Hub.Registry {
      */
     public @Nullable ChildRecord row(ChildKey key) {
         ChildRecord row = this.view.get(key);
+        if (this.entities.locator().isInRange(key)) {
+            return this.entities.manage(EntityMessage.Action.FIND, key).join().orElse(row);
+        }
         return (row == null || this.upToDate.getAsBoolean()) ? row : overlay(row);
     }
 
     @Override
     public Optional<ChildRecord> find(ChildKey key) {
-        return this.upToDate.getAsBoolean() ? this.view.find(key) : this.view.find(key).map(this::overlay);
+        return Optional.ofNullable(row(key)).filter((row) -> !row.isRemoved());
+    }
+
+    /**
+     * Look up many entities at once. The result has no entry for an entity whose member
+     * does not respond.
+     */
+    public Map<ChildKey, Optional<ChildRecord>> findEntities(Collection<ChildKey> keys) {
+        Map<ChildKey, Optional<ChildRecord>> found = new ConcurrentHashMap<>();
+        keys.stream()
+            .filter((key) -> !this.entities.locator().isInRange(key))
+            .forEach((key) -> found.put(key, this.view.find(key)));
+        this.entities.manage(EntityMessage.Action.FIND, keys.stream().filter((key) -> !found.containsKey(key)).toList())
+            .forEach((key, result) -> result.thenAccept((row) -> found.put(key, row)).handle((_, _) -> true).join());
+        return found;
+    }
+
+    /** Return the first entities within the ranges of some members. */
+    public List<ChildRecord> listInRanges(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
+        return this.entities.directory().list(members, filter);
     }
 
     @Override
     public List<ChildRecord> list(@Nullable MemberId member, String after, int limit) {
-        return overlay(this.view.list(member, after, limit));
+        return Stream
+            .concat(overlay(this.view.select((row) -> isShown(row) && (member == null || row.claimOf(member) != null),
+                    after, limit))
+                .stream(),
+                    listInRanges((holder) -> member == null || member.equals(holder),
+                            new EntityMessage.EntityFilter(after, "", "", limit))
+                        .stream())
+            .sorted(Comparator.comparing(ChildRecord::key))
+            .limit(Math.max(0, limit))
+            .toList();
     }
 
     @Override
@@ -66,17 +114,65 @@ public final class StatusOverlayRegistry implements Hub.Registry {
 
     @Override
     public List<ChildRecord> withMetadata(String name, String value) {
-        return overlay(this.view.withMetadata(name, value));
+        return overlay(this.view.withMetadata(name, value).stream().filter(StatusOverlayRegistry::isShown).toList());
     }
 
     @Override
     public void forEach(Consumer<ChildRecord> consumer) {
-        this.view.forEach(this.upToDate.getAsBoolean() ? consumer : (row) -> consumer.accept(overlay(row)));
+        forEachRecord(consumer);
+        String after = "";
+        List<ChildRecord> page;
+        do {
+            page = listInRanges((_) -> true, new EntityMessage.EntityFilter(after, "", "", EntityDirectory.PAGE));
+            page.forEach(consumer);
+            after = page.isEmpty() ? after : page.getLast().key().value();
+        }
+        while (page.size() == EntityDirectory.PAGE);
+    }
+
+    /**
+     * Visit the children except for the entities within ranges, without network access.
+     */
+    public void forEachRecord(Consumer<ChildRecord> consumer) {
+        boolean current = this.upToDate.getAsBoolean();
+        this.view.forEach((row) -> {
+            if (isShown(row)) {
+                consumer.accept(current ? row : overlay(row));
+            }
+        });
+    }
+
+    /** A range is shown only if it is parked, because an operator has to restart it. */
+    private static boolean isShown(ChildRecord row) {
+        return !EntityRanges.isRange(row.key())
+                || row.claims().stream().anyMatch((claim) -> claim.state() == Claim.State.FAILED);
+    }
+
+    /**
+     * Visit all children in order to count them, without network access. One record
+     * stands for all running entities of a type within a member's ranges.
+     */
+    public static void count(Hub.Registry registry, ObjIntConsumer<ChildRecord> counter) {
+        if (!(registry instanceof StatusOverlayRegistry own)) {
+            registry.forEach((row) -> counter.accept(row, 1));
+            return;
+        }
+        own.forEachRecord((row) -> counter.accept(row, 1));
+        for (EntityMessage.EntityStatus status : own.entities.directory().counts().statuses()) {
+            status.stuck().forEach((row) -> counter.accept(row, 1));
+            Claim claim = new Claim(status.member(), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null);
+            status.active()
+                .forEach((type, count) -> counter.accept(
+                        new ChildRecord(EntityKeys.spec(EntityKeys.of(type, "*")), 1, 1, List.of(claim), 0, 0),
+                        count.intValue()));
+        }
     }
 
     @Override
     public int size() {
-        return this.view.size();
+        int[] size = { 0 };
+        count(this, (row, count) -> size[0] += row.isRemoved() ? 0 : count);
+        return size[0];
     }
 
     private List<ChildRecord> overlay(List<ChildRecord> rows) {

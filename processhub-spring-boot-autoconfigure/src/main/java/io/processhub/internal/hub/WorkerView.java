@@ -147,8 +147,7 @@ final class WorkerView implements Runnable {
      * the entity or names its holder.
      */
     CallRoutes routes(ChildLocator locator) {
-        return new CallRoutes(this.self.id(), this.view,
-                () -> Stream.concat(Stream.of(this.self), this.workers.stream()).toList(), () -> quorum().held(),
+        return new CallRoutes(this.self.id(), locator::recordOf, this::membersWithSelf, () -> quorum().held(),
                 (key) -> quorum().held() ? CompletableFuture.completedFuture(key).thenCompose(locator::read)
                         : CompletableFuture.failedFuture(new ProcessHubException(NO_WORKER)),
                 (key) -> CompletableFuture.<@Nullable Claim>supplyAsync(() -> nextAttempt(key), AFTER_PAUSE),
@@ -204,6 +203,10 @@ final class WorkerView implements Runnable {
     /** Return whether startup need not wait any longer for the workers. */
     boolean isSettled() {
         return this.hasRegistry || this.nodes.isEmpty();
+    }
+
+    List<Member> membersWithSelf() {
+        return Stream.concat(Stream.of(this.self), this.workers.stream()).toList();
     }
 
     List<Member> members() {

@@ -93,6 +93,10 @@ public final class Callee {
         if (call.replies() instanceof LocalTask task) {
             return run(task, call);
         }
+        if (call.method().equals(ChildMethods.ACTIVATE)) {
+            call.reply(new CallResult.Shared(null));
+            return null;
+        }
         if (call.method().equals(ChildMethods.MAINTAIN)) {
             this.operations.maintain().accept(call);
             return null;

@@ -448,11 +448,6 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         }
     }
 
-    /** Apply an action to each thread that is executing a call. */
-    public synchronized void forEachThread(Consumer<Thread> action) {
-        this.running.keySet().forEach(action);
-    }
-
     private synchronized void interruptAll() {
         this.running.keySet().forEach(Thread::interrupt);
     }

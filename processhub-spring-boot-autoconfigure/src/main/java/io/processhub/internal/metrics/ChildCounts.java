@@ -9,6 +9,7 @@ import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.Role;
+import io.processhub.internal.hub.StatusOverlayRegistry;
 
 /**
  * Counts this member's children by type, state and role. One scan of the registry
@@ -57,10 +58,10 @@ final class ChildCounts {
         boolean runs = this.hub.isAlive() && this.hub.quorum().held();
         MemberId self = this.hub.localMember().id();
         Map<Kind, Integer> counts = new HashMap<>();
-        this.hub.registry().forEach((row) -> {
+        StatusOverlayRegistry.count(this.hub.registry(), (row, count) -> {
             Claim claim = row.claimOf(self);
             if (claim != null && (runs || claim.state() == Claim.State.STUCK)) {
-                counts.merge(new Kind(typeOf(row.spec().type()), claim.state(), claim.role()), 1, Integer::sum);
+                counts.merge(new Kind(typeOf(row.spec().type()), claim.state(), claim.role()), count, Integer::sum);
             }
         });
         return counts;

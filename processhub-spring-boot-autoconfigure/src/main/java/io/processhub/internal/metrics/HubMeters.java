@@ -28,6 +28,7 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.restart.QuarantineMark;
@@ -300,14 +301,14 @@ public final class HubMeters implements MeterBinder {
 
     private static double pending(Hub.Registry registry) {
         int[] pending = { 0 };
-        registry.forEach((row) -> pending[0] += row.isPending() ? 1 : 0);
+        StatusOverlayRegistry.count(registry, (row, _) -> pending[0] += row.isPending() ? 1 : 0);
         return pending[0];
     }
 
     private static double quarantined(Hub hub) {
         MemberId self = hub.localMember().id();
         int[] count = { 0 };
-        hub.registry().forEach((row) -> {
+        StatusOverlayRegistry.count(hub.registry(), (row, _) -> {
             Claim claim = row.claimOf(self);
             count[0] += (claim != null && QuarantineMark.isQuarantined(claim)) ? 1 : 0;
         });

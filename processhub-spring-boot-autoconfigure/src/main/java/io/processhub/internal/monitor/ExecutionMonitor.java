@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -88,6 +89,11 @@ public final class ExecutionMonitor implements Runnable {
         Watch watch = new Watch(key, operation, restart);
         this.watches.add(watch);
         return watch;
+    }
+
+    /** Apply an action to each thread that is in a call or callback. */
+    public void forEachThread(BiConsumer<ChildKey, Thread> action) {
+        this.watches.forEach((watch) -> action.accept(watch.key, watch.thread));
     }
 
     /** Return how many calls and callbacks are blocked. */

@@ -10,17 +10,23 @@ import io.processhub.ChildKey;
  * @param hasTransientRecord whether the registry record exists only while the child runs
  * @param stateOutlivesRecord whether the state is retained when the record is removed
  * @param neverOverlaps whether a move ends the old instance first under every strategy
+ * @param reservedEpochs how many epochs after its own a claim may use
  */
 public record ChildTraits(boolean startsOnDemand, boolean hasTransientRecord, boolean stateOutlivesRecord,
-        boolean neverOverlaps) {
+        boolean neverOverlaps, int reservedEpochs) {
 
-    private static final ChildTraits ORDINARY = new ChildTraits(false, false, false, false);
+    private static final ChildTraits ORDINARY = new ChildTraits(false, false, false, false, 0);
 
-    private static final ChildTraits SCHEDULE = new ChildTraits(false, false, false, true);
+    private static final ChildTraits SCHEDULE = new ChildTraits(false, false, false, true, 0);
 
-    private static final ChildTraits ENTITY = new ChildTraits(true, true, true, true);
+    private static final ChildTraits ENTITY = new ChildTraits(true, true, true, true, 0);
+
+    private static final ChildTraits RANGE = new ChildTraits(true, false, true, true, EntityRanges.EPOCHS);
 
     public static ChildTraits of(ChildKey key) {
+        if (EntityRanges.isRange(key)) {
+            return RANGE;
+        }
         return EntityKeys.isEntity(key) ? ENTITY : ScheduleKeys.isSchedule(key.value()) ? SCHEDULE : ORDINARY;
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
@@ -102,6 +103,12 @@ public sealed interface Effect {
 
         public StartChild(ChildSpec spec, Claim claim, long startId) {
             this(spec, claim, startId, false, 0);
+        }
+
+        /** Describe an entity within a range, which has no record in the registry. */
+        public ChildRecord toRecord(Claim.State state) {
+            return new ChildRecord(this.spec, this.claim.epoch(), this.claim.incarnation(),
+                    List.of(this.claim.with(state, this.claim.incarnation(), null)), this.startId, 0);
         }
 
     }

@@ -8,10 +8,10 @@ import io.processhub.Json;
 import io.processhub.RestartPolicy;
 
 /**
- * Maps entities to children. An active entity is an ordinary child with the ID
- * {@code @entity/type/id}, and that child completes when the entity is passivated. The
- * prefix lets every node recognize the entity's registry record, even a node that does
- * not have the entity's class.
+ * Maps entities to children. An entity has the child ID {@code @entity/type/id}. It
+ * normally runs within its {@linkplain EntityRanges range}. If the cluster cannot use
+ * those, it is a range of one ID: a child with its own record, which completes when the
+ * entity is passivated.
  */
 public final class EntityKeys {
 
@@ -30,7 +30,7 @@ public final class EntityKeys {
      */
     public static final Duration TOMBSTONE_RETENTION = Duration.ofSeconds(5);
 
-    private static final RestartPolicy RESTART = RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TRANSIENT);
+    static final RestartPolicy RESTART = RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TRANSIENT);
 
     private EntityKeys() {
     }

@@ -4,9 +4,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
 import io.processhub.Json;
@@ -14,40 +15,57 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.distribution.TextHash;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the IDs of each entity type into 1,024 <em>ranges</em> by their hash, and gives
- * all entities of a range the same owner. The voters can then reserve the range for that
- * member. The keys of the ranges are part of the protocol.
+ * all entities of a range the same owner. A range is a child of its own, and only its
+ * holder knows which of its entities are active. The keys of the ranges are part of the
+ * protocol.
  *
  * @param ring selects the owners of ranges and of ordinary children
  */
 public record EntityRanges(ConsistentHashing ring) implements DistributionStrategy {
 
-    /** How many epochs after its own the grant of a range reserves for its entities. */
+    /** How many epochs after its own the claim on a range reserves for its entities. */
     public static final int EPOCHS = 1 << 14;
 
     /** No entity has this prefix, because a type name is never empty. */
     private static final String PREFIX = EntityKeys.PREFIX + "/";
 
-    private static final int BITS = 10;
+    /**
+     * Precedes the entity type in the type of a range, so that no earlier version tries
+     * to run it.
+     */
+    private static final String TYPE_PREFIX = "@range/";
 
-    private static final int GROUP_SIZE = 128;
+    private static final int BITS = 10;
 
     /** Return the key of an entity's range. */
     public static ChildKey of(ChildKey entity) {
         return key(entity, number(entity));
     }
 
+    /** Return the spec that starts the range of an entity. */
+    public static ChildSpec spec(ChildKey entity) {
+        return DurableRecords.marked(ChildSpec.of(of(entity).value(), TYPE_PREFIX + EntityKeys.type(entity), Json.NULL)
+            .restart(EntityKeys.RESTART), false);
+    }
+
+    /** Return the type of a range's entities. */
+    public static String entityType(ChildSpec range) {
+        return range.type().substring(TYPE_PREFIX.length());
+    }
+
     /**
-     * Return the ranges that are requested together with an entity's range, in the form
-     * that {@link #owners} accepts.
+     * Return the record that determines where a child runs: its own, or that of its
+     * range.
+     * @param usesRanges see {@link EffectiveSettings#usesRanges()}
      */
-    public static List<ChildSpec> groupOf(ChildKey entity) {
-        int first = number(entity) / GROUP_SIZE * GROUP_SIZE;
-        return IntStream.range(first, first + GROUP_SIZE)
-            .mapToObj((number) -> ChildSpec.of(key(entity, number).value(), EntityKeys.type(entity), Json.NULL))
-            .toList();
+    public static @Nullable ChildRecord recordOf(ChildKey key, Function<ChildKey, @Nullable ChildRecord> view,
+            boolean usesRanges) {
+        ChildRecord own = view.apply(key);
+        return (usesRanges && EntityKeys.isEntity(key) && (own == null || own.isRemoved())) ? view.apply(of(key)) : own;
     }
 
     private static int number(ChildKey entity) {

@@ -14,11 +14,12 @@ import org.jspecify.annotations.Nullable;
  * name
  * @param pause the latest request to pause or resume moves that the member knows, or
  * {@code null} if the member runs a ProcessHub version that cannot pause moves
+ * @param hostsRanges whether its version runs ranges of entities as children
  */
-public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause) {
+public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause, boolean hostsRanges) {
 
     /** The profile of a member that has not sent one. */
-    public static final MemberProfile NONE = new MemberProfile(Map.of(), null);
+    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false);
 
     public MemberProfile {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));

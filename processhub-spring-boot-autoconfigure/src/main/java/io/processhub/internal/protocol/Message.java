@@ -24,7 +24,7 @@ public sealed interface Message
         Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
         Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
         Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, Message.Watching, Message.Stalls,
-        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, VotingMessage, CallMessage {
+        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, VotingMessage, CallMessage, EntityMessage {
 
     /**
      * The protocol version that this release announces, and the oldest that it works

@@ -9,13 +9,15 @@ import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the entries of a {@link GrantTable} that overlap: those of a range and of its
- * entities.
+ * Finds the entries of a {@link GrantTable} that overlap: that of a range, and those of
+ * its entities that have records of their own. Both exist only while a cluster converts
+ * between the two, as it does in a rolling upgrade.
  */
 final class GrantOverlaps {
 
@@ -29,11 +31,11 @@ final class GrantOverlaps {
 
     /** Return the highest epoch that the holder of a grant may have used. */
     static long lastEpoch(ChildKey key, GrantEntry entry) {
-        return entry.epoch + (reservesEpochs(key) ? EntityRanges.EPOCHS : 0);
+        return entry.epoch + ChildTraits.of(key).reservedEpochs();
     }
 
-    private static boolean reservesEpochs(ChildKey key) {
-        return EntityRanges.isRange(key);
+    static boolean mayOverlap(ChildKey key) {
+        return EntityRanges.isRange(key) || EntityKeys.isEntity(key);
     }
 
     void added(ChildKey key) {

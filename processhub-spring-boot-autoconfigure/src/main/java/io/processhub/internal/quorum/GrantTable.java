@@ -14,8 +14,6 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.ChildTraits;
-import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.VotingMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <em>holder</em>, which is the member for which the child is or was last reserved. A
  * holder proves that it is alive by sending lease requests. Its children may be granted
  * to other members once it has been silent for longer than
- * {@link LeaseTimes#reservationTimeout()}, but never earlier. The same applies between a
- * range and each of its entities (see {@link HeldRanges}).
+ * {@link LeaseTimes#reservationTimeout()}, but never earlier. The same applies between
+ * {@linkplain GrantOverlaps overlapping} children.
  */
 public final class GrantTable {
 
@@ -328,7 +326,7 @@ public final class GrantTable {
         this.entries.forEach((key, top) -> {
             for (GrantEntry entry = top; entry != null; entry = entry.before) {
                 all.add(new VotingMessage.Grant(key, entry.epoch, entry.free ? null : entry.holder,
-                        (entry.free && (EntityRanges.isRange(key) || EntityKeys.isEntity(key))) ? entry.holder : null));
+                        (entry.free && GrantOverlaps.mayOverlap(key)) ? entry.holder : null));
             }
         });
         return all;
@@ -360,13 +358,12 @@ public final class GrantTable {
     /**
      * Purge the entries that have no holder, were granted before the given time, and
      * belong to children that are no longer known. Also purge members that have no
-     * entries and have been silent since that time. Ranges are retained, because their
-     * epochs stand for those of the purged entities.
+     * entries and have been silent since that time.
      */
     public void purge(Instant before, Predicate<ChildKey> known) {
         this.entries.entrySet()
             .removeIf((entry) -> !entry.getValue().isHeld() && entry.getValue().since.isBefore(before)
-                    && !known.test(entry.getKey()) && !EntityRanges.isRange(entry.getKey()));
+                    && !known.test(entry.getKey()));
         this.overlaps.purge();
         Set<MemberId> needed = new HashSet<>();
         this.entries.values().forEach((entry) -> needed.add(entry.holder));
@@ -389,14 +386,7 @@ public final class GrantTable {
                 }
             }
         }
-        // A voter that reads the range of a dead member would reserve it for another
-        // lease duration.
-        this.entries.forEach((key, entry) -> {
-            if (EntityRanges.isRange(key) && !entry.free && millisLeft(entry, now) == 0) {
-                entry.free(entry.holder);
-                holder(entry.holder).version = -1;
-            }
-        });
+
         for (Holder holder : this.holders.values()) {
             if (holder.contested.keySet().removeIf(passivated)) {
                 holder.version = -1;

@@ -11,13 +11,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.ChildTraits;
-import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.Term;
@@ -49,8 +47,6 @@ public final class Grants {
     /** This member's own votes, which predict those of the other voters. */
     private final GrantTable table;
 
-    private final HeldRanges ranges;
-
     private final Map<ChildKey, Long> toRequest = new LinkedHashMap<>();
 
     private final Map<MemberId, Map<ChildKey, Long>> handing = new LinkedHashMap<>();
@@ -74,7 +70,7 @@ public final class Grants {
 
     Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantTable table, GrantConsumer children) {
         this.table = table;
-        this.ranges = new HeldRanges(member, lease);
+
         this.member = member;
         this.times = times;
         this.voting = voting;
@@ -134,41 +130,7 @@ public final class Grants {
     private void request(ChildKey key, long preferred) {
         long epoch = Math.max(preferred, floor(key, this.member.self()) + 1);
         this.toRequest.put(key, epoch);
-        this.ranges.requested(key, epoch);
-    }
 
-    /**
-     * Grant an entity to this member without a vote, and return its epoch, which is
-     * greater than {@code above}. If this member does not hold the entity's range,
-     * request that for later entities and return 0.
-     * @param others supplies further ranges to request with it
-     */
-    public long grantWithinRange(ChildKey entity, long above, Supplier<List<ChildKey>> others) {
-        if (!mayRequest(entity) || this.lease.epochOf(entity) > 0) {
-            return 0;
-        }
-        if (requestRange(EntityRanges.of(entity), above)) {
-            others.get().forEach((range) -> requestRange(range, 0));
-        }
-        return this.ranges.grant(entity, above);
-    }
-
-    /**
-     * Request a range if this member lacks it and can expect to get it, and return
-     * whether it did.
-     */
-    private boolean requestRange(ChildKey range, long above) {
-        boolean available = this.lease.epochOf(range) == 0 && mayRequest(range) && !this.toRequest.containsKey(range)
-                && this.table.overlapMillisLeft(range, this.member.self(), this.member.now()) == 0;
-        if (available) {
-            request(range, Math.max(this.member.freshEpoch(),
-                    Math.max(above, this.table.overlaps().highestEpoch(range, null)) + 1));
-        }
-        return available;
-    }
-
-    HeldRanges ranges() {
-        return this.ranges;
     }
 
     /**
@@ -208,7 +170,7 @@ public final class Grants {
                 && isFresh(done)) {
             return done.epoch();
         }
-        if (mayRequest(key) && !this.ranges.delaysHandover(key)) {
+        if (mayRequest(key)) {
             long epoch = Math.max(above, Math.max(floor(key, to), this.lease.epochOf(key)));
             this.handing.computeIfAbsent(to, (member) -> new LinkedHashMap<>()).put(key, epoch + 1);
             // From now on the voters may reserve the child for the other member, even if
@@ -242,7 +204,7 @@ public final class Grants {
                 this.floors.remove(key);
                 this.handed.computeIfPresent(key, (k, grant) -> isFresh(grant) ? grant : null);
             }
-            if (!this.used.contains(key) && !this.children.needs(key) && !EntityRanges.isRange(key)) {
+            if (!this.used.contains(key) && !this.children.needs(key)) {
                 this.lease.release(key);
             }
         }
@@ -262,7 +224,7 @@ public final class Grants {
      * Send the requests that were collected in the current iteration of the event loop.
      */
     void flush() {
-        this.ranges.flush();
+
         expireOutdatedRequests();
         send(this.member.self(), this.toRequest);
         this.handing.forEach(this::send);
@@ -365,7 +327,7 @@ public final class Grants {
         this.notBefore.remove(key);
         if (ask.holder.equals(this.member.self())) {
             this.lease.hold(key, epoch);
-            this.ranges.granted(key);
+
         }
         else {
             this.handed.put(key, new Handed(ask.holder, epoch, this.member.now()));

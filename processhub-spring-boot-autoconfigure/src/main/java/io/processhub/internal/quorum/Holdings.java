@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 
 import io.processhub.ChildKey;
 
@@ -52,12 +51,6 @@ final class Holdings {
     void add(ChildKey key, long epoch) {
         this.holdings.put(key, new Holding(epoch, ++this.version));
         change(key, epoch);
-    }
-
-    /** Add an entity that counts as held since its range was. */
-    void addWithin(ChildKey range, ChildKey key, long epoch) {
-        add(key, epoch);
-        this.holdings.put(key, new Holding(epoch, Objects.requireNonNull(this.holdings.get(range)).version()));
     }
 
     /** Release a child, and return whether it was held. */

@@ -15,7 +15,6 @@ import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
@@ -49,15 +48,6 @@ public final class Lease {
     private final Map<ChildKey, Instant> limits = new LinkedHashMap<>();
 
     private long covered;
-
-    /** The version of the holdings at which an entity was last added within a range. */
-    private long lastWithinRange;
-
-    /**
-     * Whether the last renewal was ignored because of unreported entities. No more are
-     * added, so that the next one counts.
-     */
-    private boolean catchingUp;
 
     private Instant until = Instant.MIN;
 
@@ -187,26 +177,6 @@ public final class Lease {
         this.urgent = true;
     }
 
-    /** Return whether entities may be added within a range. */
-    boolean coversRange(ChildKey range) {
-        return covers(range) && !this.catchingUp;
-    }
-
-    /**
-     * Hold an entity of a covered range. The next renewal reports it to the voters.
-     * @return the argument for {@link #isReported}
-     */
-    long holdWithin(ChildKey range, ChildKey key, long epoch) {
-        this.holdings.addWithin(range, key, epoch);
-        this.lastWithinRange = this.holdings.version();
-        return this.lastWithinRange;
-    }
-
-    /** Return whether a quorum reserves each child that was held at the given version. */
-    boolean isReported(long version) {
-        return version <= this.covered && this.limits.isEmpty();
-    }
-
     /** Release the grant of a child that no longer runs on this member. */
     public void release(ChildKey key) {
         if (this.holdings.remove(key)) {
@@ -320,11 +290,7 @@ public final class Lease {
         if (voterSet == null || votes < voterSet.quorum()) {
             return;
         }
-        this.catchingUp = exposesUnreported(round, votes - voterSet.quorum());
-        if (this.catchingUp) {
-            renewSoon();
-            return;
-        }
+
         Instant before = this.until;
         Instant end = endOf(round);
         if (!end.isBefore(this.until)) {
@@ -335,17 +301,6 @@ public final class Lease {
             cover(round.version());
             this.member.outbox().add(new Effect.Renewed(end));
         }
-    }
-
-    /**
-     * Return whether a renewal would extend the lease of an entity, although it confirms
-     * neither that entity nor its range.
-     */
-    private boolean exposesUnreported(Round round, int spare) {
-        return round.version() < this.lastWithinRange && round.contested()
-            .entrySet()
-            .stream()
-            .anyMatch((votes) -> votes.getValue() > spare && EntityRanges.isRange(votes.getKey()));
     }
 
     /**

@@ -138,10 +138,7 @@ public final class QuorumProtocol {
                     arbitration.check();
                 }
             }
-            case VotingMessage.GrantRequest request -> {
-                releaseRangesFor(request);
-                this.voter.receive(request);
-            }
+            case VotingMessage.GrantRequest request -> this.voter.receive(request);
             case VotingMessage.GrantResponse answer -> this.grants.receive(answer);
             case VotingMessage.GrantWithdrawal withdrawal -> this.voter.receive(withdrawal);
             case VotingMessage.TableRequest request -> this.voter.receive(request);
@@ -151,12 +148,6 @@ public final class QuorumProtocol {
             case VotingMessage.Propose propose -> this.voterSetManager.receive(propose);
             case VotingMessage.Accepted accepted -> this.voterSetManager.receive(accepted);
             case VotingMessage.RemovalRequest unreachable -> this.partition.receive(unreachable);
-        }
-    }
-
-    private void releaseRangesFor(VotingMessage.GrantRequest request) {
-        if (!request.holder().equals(this.member.self())) {
-            request.grants().keySet().forEach(this.grants.ranges()::release);
         }
     }
 
@@ -199,7 +190,7 @@ public final class QuorumProtocol {
      * @param gone whether removed members can be assumed to be permanently down
      */
     public void membersChanged(boolean gone) {
-        this.grants.ranges().releaseAll();
+
         if (gone) {
             this.member.membership().departedOf(this.table.holders()).forEach(this.voter::memberDown);
         }

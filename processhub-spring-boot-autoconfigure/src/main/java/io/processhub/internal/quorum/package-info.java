@@ -21,22 +21,13 @@
  * again only after it has read the grants of the other voters, and after all leases that
  * it may have confirmed before the restart have expired.
  *
- * <h2>Ranges of entities</h2>
+ * <h2>Overlapping children</h2>
  * <p>
- * The grant of a range ({@code protocol.EntityRanges}) is requested, renewed and read by
- * new voters like that of a child. Its holder grants the range's entities to itself
- * without a vote ({@link HeldRanges}), and lists them in its next lease request. From
- * then on they are ordinary grants. This is safe for the following reasons:
- * <ol>
- * <li>A voter never grants a range while it reserves one of its entities for another
- * member, or the reverse.</li>
- * <li>A range reserves the next 16,384 epochs for its entities, and another member's
- * overlapping grant must exceed them. A voter therefore recognizes an entity that is
- * reported after its range was lost, and does not confirm it.</li>
- * <li>A renewal extends the lease of an entity only if it confirms the entity or its
- * range.</li>
- * <li>A range is released only after a quorum has confirmed its entities.</li>
- * </ol>
+ * A range of entities ({@code protocol.EntityRanges}) is a child like any other. Earlier
+ * versions also request single entities, and grant them to themselves within a range. A
+ * voter therefore never grants a range while it reserves one of its entities for another
+ * member, or the reverse, and the later grant must exceed every epoch of the earlier one
+ * ({@link GrantOverlaps}).
  *
  * <h2>Using an arbiter</h2>
  * <p>

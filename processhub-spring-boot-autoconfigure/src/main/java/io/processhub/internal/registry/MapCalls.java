@@ -44,9 +44,6 @@ public final class MapCalls {
      */
     private final Map<ChildKey, Taken> taken = new HashMap<>();
 
-    /** The creations that have been applied only to the view. */
-    private final Map<ChildKey, RegistryCommand.Create> deferred = new HashMap<>();
-
     private long count;
 
     private volatile long restored;
@@ -118,35 +115,6 @@ public final class MapCalls {
         }
     }
 
-    /**
-     * Create and publish a record without the map. This member must hold the child's
-     * grant, which makes the claim exclusive.
-     */
-    public ChildRecord createLocally(RegistryCommand.Create command) {
-        ChildRecord row = command.apply(this.view.get(command.key()));
-        this.updates.apply(row);
-        this.member.outbox().publish(row);
-        this.taken.put(row.key(), new Taken(row.epoch(), false, 0));
-        this.deferred.put(row.key(), command);
-        // The lease renewal that reports the grant queues the child again, so that many
-        // records are written together.
-        this.member.work().removeAll(List.of(row.key()));
-        return row;
-    }
-
-    /**
-     * Write a record of {@link #createLocally} to the map unless it has been replaced,
-     * and return whether a command was added.
-     */
-    public boolean writeDeferred(ChildKey key) {
-        RegistryCommand.Create command = this.deferred.remove(key);
-        if (command == null || this.view.find(key).filter((row) -> row.epoch() == command.freshEpoch()).isEmpty()) {
-            return false;
-        }
-        add(command);
-        return true;
-    }
-
     /** Send the commands added since the last call. */
     public void flush() {
         for (List<RegistryCommand> chunk : Outbox.chunks(List.copyOf(this.next.values()))) {
@@ -212,8 +180,7 @@ public final class MapCalls {
             // Skip the epochs that may have been used since this copy was made. Under a
             // quorum strategy that is unnecessary, because the voters remember them.
             add(new RegistryCommand.Restore(row, this.quorum.voting().isRequired() ? row.epoch() : unseen));
-            // The map is expected to lag behind the activation of an entity.
-            this.restored += ChildTraits.of(row.key()).hasTransientRecord() ? 0 : 1;
+            this.restored++;
         }
     }
 

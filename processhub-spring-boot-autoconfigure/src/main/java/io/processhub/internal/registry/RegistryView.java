@@ -194,10 +194,14 @@ public final class RegistryView implements Hub.Registry {
 
     @Override
     public List<ChildRecord> list(@Nullable MemberId member, String after, int limit) {
-        return sorted(this.rows.values()
-            .stream()
-            .filter((row) -> member == null || row.claimOf(member) != null)
-            .filter((row) -> row.key().value().compareTo(after) > 0), limit);
+        return select((row) -> member == null || row.claimOf(member) != null, after, limit);
+    }
+
+    /** Return the first records after a key that meet a condition. */
+    public List<ChildRecord> select(Predicate<ChildRecord> condition, String after, int limit) {
+        return sorted(
+                this.rows.values().stream().filter(condition).filter((row) -> row.key().value().compareTo(after) > 0),
+                limit);
     }
 
     @Override

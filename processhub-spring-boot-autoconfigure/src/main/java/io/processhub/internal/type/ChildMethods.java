@@ -42,6 +42,9 @@ public final class ChildMethods {
     /** The method ID of the call that makes a child read its stored messages. */
     public static final String DELIVER = "#deliver";
 
+    /** The method ID of a call that only activates an entity. */
+    public static final String ACTIVATE = "#activate";
+
     /**
      * The method ID of the call that replaces an entity's state, or deletes it after its
      * retention.

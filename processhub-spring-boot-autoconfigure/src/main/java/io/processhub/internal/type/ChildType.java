@@ -6,21 +6,26 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
+import io.processhub.ChildLifecycle;
 import io.processhub.ChildProcess;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
+import io.processhub.RoleAware;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyConfig;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -29,10 +34,12 @@ import org.springframework.beans.factory.support.AbstractBeanDefinition;
 import org.springframework.beans.factory.support.AbstractBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.ApplicationListener;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * The bean definition of a class or bean method that is annotated with
@@ -48,10 +55,17 @@ import org.springframework.util.ReflectionUtils;
  * @param idleTimeout the idle timeout of an entity type, otherwise null
  * @param stateType the value type of the bean's {@code State}, or null if it has none
  * @param retention the retention of an entity type, or null if it has none
+ * @param worksUncalled see {@link ChildTypes#worksUncalled}
  */
 record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
         ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
-        @Nullable Type stateType, @Nullable Duration retention) {
+        @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled) {
+
+    private static final List<Class<?>> CALLBACK_INTERFACES = List.of(ChildLifecycle.class, RoleAware.class,
+            ApplicationListener.class, InitializingBean.class, DisposableBean.class, AutoCloseable.class);
+
+    private static final Set<String> CALLBACK_ANNOTATIONS = Set.of("EventListener", "Scheduled", "Schedules",
+            "PostConstruct", "PreDestroy");
 
     /**
      * Validate a bean definition and create its child type.
@@ -90,7 +104,20 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         ResolvableType declared = declared(beanName, type, beans);
         return new ChildType(name, beanName, type, declared, argsTypeOf(declared), beans, annotation,
                 idleTimeout(annotation, type, beans), stateType(beanName, type, beans),
-                retention(annotation, type, beans));
+                retention(annotation, type, beans),
+                !annotation.idleTimeout().isEmpty() && hasCallbacks(type, beans.getMergedBeanDefinition(beanName)));
+    }
+
+    /**
+     * The class of a bean that is declared with an abstract type is unknown, and may have
+     * callbacks.
+     */
+    private static boolean hasCallbacks(Class<?> type, BeanDefinition definition) {
+        String destroy = definition.getDestroyMethodName();
+        return Modifier.isAbstract(type.getModifiers()) || definition.getInitMethodName() != null
+                || StringUtils.hasLength(destroy) && !AbstractBeanDefinition.INFER_METHOD.equals(destroy)
+                || CALLBACK_INTERFACES.stream().anyMatch((callback) -> callback.isAssignableFrom(type))
+                || isAnnotated(type, CALLBACK_ANNOTATIONS);
     }
 
     private static @Nullable Duration retention(HubProcess annotation, Class<?> type,
@@ -205,12 +232,15 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
     }
 
     boolean isTransactional() {
+        return isAnnotated(this.type, Set.of("Transactional"));
+    }
+
+    private static boolean isAnnotated(Class<?> type, Set<String> names) {
         return Stream
-            .<AnnotatedElement>concat(Stream.of(this.type),
-                    Stream.of(ReflectionUtils.getUniqueDeclaredMethods(this.type)))
+            .<AnnotatedElement>concat(Stream.of(type), Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type)))
             .flatMap((element) -> MergedAnnotations.from(element, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
                 .stream())
-            .anyMatch((found) -> found.getType().getSimpleName().equals("Transactional"));
+            .anyMatch((found) -> names.contains(found.getType().getSimpleName()));
     }
 
     /**

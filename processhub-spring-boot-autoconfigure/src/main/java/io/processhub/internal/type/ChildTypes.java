@@ -81,6 +81,14 @@ public interface ChildTypes {
         return null;
     }
 
+    /**
+     * Return whether a type has listeners, scheduled methods or lifecycle callbacks, so
+     * that its active entities must continue after a move.
+     */
+    default boolean worksUncalled(String type) {
+        return false;
+    }
+
     /** Return whether a type is known to implement {@link AlarmListener}. */
     default boolean hasAlarms(String type) {
         return false;

@@ -401,6 +401,12 @@ public final class SpringChildTypes
     }
 
     @Override
+    public boolean worksUncalled(String type) {
+        ChildType known = this.types.get(type);
+        return known != null && known.worksUncalled();
+    }
+
+    @Override
     public boolean hasAlarms(String type) {
         ChildType known = this.types.get(type);
         return known != null && known.hasAlarms();

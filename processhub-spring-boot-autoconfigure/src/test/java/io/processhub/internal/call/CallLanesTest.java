@@ -67,7 +67,7 @@ class CallLanesTest {
     private volatile boolean rejoining;
 
     private final CallLanes lanes = new CallLanes(
-            new CallRoutes(SELF, this.view, () -> this.members, () -> this.quorum, (key) -> this.registry.remove(),
+            new CallRoutes(SELF, this.view::get, () -> this.members, () -> this.quorum, (key) -> this.registry.remove(),
                     (key) -> new CompletableFuture<>(), (_) -> null, (_) -> this.rejoining),
             this.sent::add, 0, Long.MAX_VALUE);
 
@@ -315,7 +315,7 @@ class CallLanesTest {
     void anEntityIsActivatedAgainIfOnlyAHintNamesAMemberThatIsDown() {
         Queue<Claim> holders = new ArrayDeque<>(List.of(claim(new MemberId("down"), 1), claim(B, 2)));
         CallLanes entityLanes = new CallLanes(
-                new CallRoutes(SELF, this.view, () -> this.members, () -> true, (key) -> this.registry.remove(),
+                new CallRoutes(SELF, this.view::get, () -> this.members, () -> true, (key) -> this.registry.remove(),
                         (key) -> CompletableFuture.completedFuture(holders.poll()), (_) -> null, (_) -> this.rejoining),
                 this.sent::add, 0, Long.MAX_VALUE);
         entityLanes.add(new OutgoingCall(EntityKeys.of("wallet", "42"), ChildMethods.RECEIVE,

@@ -11,7 +11,6 @@ import io.processhub.MemberId;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.OutgoingCall;
-import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.type.ChildMethods;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +26,7 @@ class ReplicaCallsTest {
     private boolean rejoining = true;
 
     private final ReplicaCalls calls = new ReplicaCalls(
-            new CallRoutes(SELF, new RegistryView(), List::of, () -> true, (_) -> new CompletableFuture<>(),
+            new CallRoutes(SELF, (_) -> null, List::of, () -> true, (_) -> new CompletableFuture<>(),
                     (_) -> new CompletableFuture<>(), (_) -> null, (_) -> this.rejoining),
             (batch) -> this.sent.addAll(batch.calls().values()), 0);
 

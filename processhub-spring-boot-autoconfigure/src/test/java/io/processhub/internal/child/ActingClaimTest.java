@@ -126,7 +126,7 @@ class ActingClaimTest {
                 this.host, new PrewarmedBeans(this.host.types(), this.host.checkpoints().bytes(), this.signals::add,
                         this.host.monitor()),
                 (_) -> true);
-        incarnation.forEachThread((key, thread) -> thread.start());
+        incarnation.thread().start();
         running();
         incarnation.start();
         assertThat(this.signals).anyMatch((signal) -> signal instanceof CoordinatorInput.ChildExited exited

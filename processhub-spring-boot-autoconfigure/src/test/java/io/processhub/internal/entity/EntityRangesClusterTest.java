@@ -122,7 +122,7 @@ class EntityRangesClusterTest {
     }
 
     @Test
-    void oneEntityMovesOutOfItsRangeWhileTheOthersKeepRunning() {
+    void entityMovesWithItsRange() {
         List<String> ids = idsOfOneRange("moved", 4);
         ids.subList(0, 3).forEach((id) -> wallet(id).deposit(5));
         long epoch = wallet(ids.get(1)).epoch();
@@ -130,8 +130,8 @@ class EntityRangesClusterTest {
         await().until(() -> other.find(key(ids.get(2)).value()).isPresent());
         other.move(key(ids.get(2)).value(), other.localMember().id()).join();
         assertThat(ids).map((id) -> wallet(id).balance()).containsExactly(5L, 5L, 5L, 0L);
-        assertThat(ids).map((id) -> beside(id) == other).containsExactly(true, true, false, true);
-        assertThat(wallet(ids.get(1)).epoch()).isEqualTo(epoch);
+        assertThat(ids).map((id) -> beside(id) == other).containsOnly(false);
+        assertThat(wallet(ids.get(1)).epoch()).isGreaterThan(epoch);
     }
 
     @Test

@@ -54,7 +54,7 @@ class ChildMailboxTest {
 
     private @Nullable ChildMailbox here;
 
-    private final IncomingCalls incomingCalls = new IncomingCalls(SELF, this.view, (key, standingBy) -> {
+    private final IncomingCalls incomingCalls = new IncomingCalls(SELF, this.view::get, (key, standingBy) -> {
         this.duringLookup.run();
         return this.here;
     }, (_) -> new CompletableFuture<>(), ValueJson.PLAIN);

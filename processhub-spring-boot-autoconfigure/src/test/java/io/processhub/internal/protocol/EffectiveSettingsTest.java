@@ -38,7 +38,7 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(), new MemberProfile(settings, null));
+        directory.profile(eldest.id(), new MemberProfile(settings, null, true));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -78,8 +78,8 @@ class EffectiveSettingsTest {
         meet(B, Map.of());
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
-        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true))))
-            .isTrue();
+        assertThat(this.effectiveSettings
+            .mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), true))).isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
     }
@@ -87,9 +87,11 @@ class EffectiveSettingsTest {
     /** Joining members also receive pauses that ended long ago. */
     @Test
     void endedPauseIsNotLogged() {
-        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(5, false)))).isTrue();
+        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true)))
+            .isTrue();
         assertThat(logged()).isEmpty();
-        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(4, true)))).isFalse();
+        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true)))
+            .isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }
 

@@ -13,8 +13,6 @@ import io.processhub.MemberId;
 import io.processhub.internal.coordination.CoordinatorHarness;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Term;
@@ -32,10 +30,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class GrantsTest {
 
     private static final ChildKey KEY = ChildKey.of("child");
-
-    private static final ChildKey ENTITY = EntityKeys.of("wallet", "a");
-
-    private static final ChildKey RANGE = EntityRanges.of(ENTITY);
 
     private static final Term TERM = new Term(1, "a", 0);
 
@@ -159,82 +153,6 @@ class GrantsTest {
         this.member.setNow(this.member.now().plusMillis(10));
         this.quorum.lease().renewPeriodically();
         return sent(VotingMessage.LeaseRequest.class).getLast().sequence();
-    }
-
-    private void confirm(long renewal, Map<ChildKey, Long> contested) {
-        List.of(A, B)
-            .forEach((voter) -> this.quorum.lease()
-                .receive(new VotingMessage.LeaseResponse(voter.id(), renewal, true, contested,
-                        new VotingMessage.VoterStatus(TERM, TERM, null, VotingMessage.Knowledge.ALL),
-                        Duration.ofSeconds(1))));
-    }
-
-    private void holdRange() {
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isZero();
-        this.quorum.flush();
-        long sequence = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
-        List.of(A, B).forEach((voter) -> answer(voter, sequence, Map.of()));
-        confirm(requestRenewal(), Map.of());
-    }
-
-    @Test
-    void epochsRiseWithinARangeAndContinueInItsNextGrant() {
-        holdRange();
-        long last = 0;
-        for (int i = 0; i < EntityRanges.EPOCHS; i++) {
-            long epoch = this.quorum.grants().grantWithinRange(ENTITY, 0, List::of);
-            assertThat(epoch).isGreaterThan(last);
-            last = epoch;
-            this.quorum.lease().release(ENTITY);
-            this.quorum.flush();
-        }
-        assertThat(sent(VotingMessage.class)).isEmpty();
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isZero();
-        confirm(requestRenewal(), Map.of());
-        this.quorum.flush();
-        holdRange();
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isGreaterThan(last);
-    }
-
-    @Test
-    void renewalThatLosesTheRangeDoesNotExtendAnUnreportedEntity() {
-        holdRange();
-        Instant until = this.quorum.lease().until();
-        long inFlight = requestRenewal();
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isPositive();
-        confirm(inFlight, Map.of(RANGE, 0L));
-        assertThat(this.quorum.lease().until()).isEqualTo(until);
-        long next = requestRenewal();
-        this.quorum.lease().release(ENTITY);
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isZero();
-        confirm(next, Map.of(RANGE, 0L));
-        assertThat(this.quorum.lease().until()).isAfter(until);
-    }
-
-    @Test
-    void rangeThatIsGrantedAfterTheMembersChangedIsReleased() {
-        this.quorum.grants().grantWithinRange(ENTITY, 0, List::of);
-        this.quorum.flush();
-        long sequence = sent(VotingMessage.GrantRequest.class).getFirst().sequence();
-        this.quorum.membersChanged(false);
-        List.of(A, B).forEach((voter) -> answer(voter, sequence, Map.of()));
-        assertThat(this.quorum.lease().heldChildren()).containsExactly(RANGE);
-        this.quorum.flush();
-        assertThat(this.quorum.lease().heldChildren()).isEmpty();
-    }
-
-    @Test
-    void rangeIsReleasedOnlyAfterItsEntitiesAreConfirmed() {
-        holdRange();
-        assertThat(this.quorum.grants().grantWithinRange(ENTITY, 0, List::of)).isPositive();
-        this.quorum.membersChanged(false);
-        this.quorum.flush();
-        confirm(requestRenewal(), Map.of(ENTITY, 0L));
-        this.quorum.flush();
-        assertThat(this.quorum.lease().heldChildren()).contains(RANGE);
-        confirm(requestRenewal(), Map.of());
-        this.quorum.flush();
-        assertThat(this.quorum.lease().heldChildren()).containsExactly(ENTITY);
     }
 
     private static final class NoChildren implements GrantConsumer {

@@ -20,6 +20,10 @@ final class EntityAudit {
 
     private final Map<ChildKey, Worker> lastWorkers = new HashMap<>();
 
+    private final Map<ChildKey, Long> lastEpochs = new HashMap<>();
+
+    private boolean withoutFaults;
+
     private record Worker(SimNode node, long epoch) {
     }
 
@@ -62,6 +66,26 @@ final class EntityAudit {
 
     private static boolean startsWith(List<String> ledger, List<String> prefix) {
         return ledger.size() >= prefix.size() && ledger.subList(0, prefix.size()).equals(prefix);
+    }
+
+    /** Expect rising epochs even without a quorum strategy. */
+    void expectNoFaults() {
+        this.withoutFaults = true;
+    }
+
+    boolean isWithoutFaults() {
+        return this.withoutFaults;
+    }
+
+    /**
+     * Check that each activation within a range has a greater epoch, which must not
+     * depend on the store.
+     */
+    void activated(ChildKey key, long epoch) {
+        Long last = this.lastEpochs.put(key, epoch);
+        if (last != null && last >= epoch) {
+            throw new AssertionError(key + " active under " + epoch + " after " + last);
+        }
     }
 
     /** Check that epochs grow, and that no two members work under the same one. */

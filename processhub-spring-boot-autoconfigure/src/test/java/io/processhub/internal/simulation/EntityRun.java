@@ -59,6 +59,9 @@ final class EntityRun {
 
     /** Play the run, and return the number of calls answered during the faults. */
     int play() {
+        // In mixed clusters, joins and departures convert the entities in both
+        // directions.
+        this.simulation.setup().mixVersions(List.of(0.0, 0.0, 0.25, 1.0).get(this.random.nextInt(4)));
         int members = 2 + this.random.nextInt(4);
         for (int i = 0; i < members; i++) {
             this.simulation.join();
@@ -123,24 +126,22 @@ final class EntityRun {
     /** Activate the entities whose alarm is due, like {@code Entities}. */
     private void pollAlarms() {
         this.scheduler.after(Duration.ofSeconds(1), () -> {
-            this.simulation.alive().stream().filter(EntityRun::isPoller).forEach((node) -> {
+            this.simulation.alive().stream().filter((node) -> !node.isPaused()).forEach((node) -> {
+                node.ranges().convert();
                 for (ChildKey key : this.simulation.entityStore().findDue(node.now())) {
-                    if (node.view().find(key).isEmpty()) {
-                        this.simulation.client().activate(node, key, (_) -> {
+                    if (node.ranges()
+                        .holderOf(key)
+                        .map(Claim::member)
+                        .or(() -> node.ownerOf(key))
+                        .filter(node.id()::equals)
+                        .isPresent()) {
+                        node.ranges().activate(key, () -> {
                         });
                     }
                 }
             });
             pollAlarms();
         });
-    }
-
-    private static boolean isPoller(SimNode node) {
-        return !node.isPaused() && node.members()
-            .stream()
-            .filter((member) -> !member.isLeaving())
-            .limit(1)
-            .anyMatch((member) -> member.id().equals(node.id()));
     }
 
     /** Wait until nothing is left to do, for longer than a message can be delayed. */
@@ -165,6 +166,10 @@ final class EntityRun {
             if (reminder != null) {
                 found.add("the alarm of " + key + " has not fired: " + reminder);
             }
+            this.simulation.alive()
+                .stream()
+                .filter((node) -> node.children().find(key) != null)
+                .forEach((node) -> found.add(node.name() + " still runs " + key));
             ChildRecord mapped = this.simulation.sides().first().map().row(key);
             if (mapped != null) {
                 found.add("the map retains " + mapped);
@@ -257,7 +262,7 @@ final class EntityRun {
         }
 
         private void route() {
-            ChildRecord row = this.caller.view().get(this.request.key);
+            ChildRecord row = this.caller.ranges().recordOf(this.request.key);
             if (this.hint != null && (row == null || this.hint.epoch() > row.epoch())) {
                 sendTo(this.hint.member());
             }
@@ -293,13 +298,7 @@ final class EntityRun {
         }
 
         private void arrive(SimNode node) {
-            if (node.view().find(this.request.key).isEmpty()) {
-                this.simulation.client()
-                    .activate(node, this.request.key, (_) -> node.later(Duration.ZERO, () -> deliver(node)));
-            }
-            else {
-                deliver(node);
-            }
+            node.ranges().activate(this.request.key, () -> deliver(node));
         }
 
         private void deliver(SimNode node) {
@@ -323,9 +322,8 @@ final class EntityRun {
         }
 
         private void redirect(SimNode node) {
-            Claim holder = node.view()
-                .find(this.request.key)
-                .flatMap(ChildRecord::active)
+            Claim holder = node.ranges()
+                .holderOf(this.request.key)
                 .filter((claim) -> !claim.member().equals(node.id()))
                 .orElse(null);
             this.simulation.network().transmit(node, this.caller, () -> {

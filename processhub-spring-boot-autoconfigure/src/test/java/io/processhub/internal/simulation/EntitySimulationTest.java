@@ -5,12 +5,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
@@ -59,23 +56,6 @@ class EntitySimulationTest {
         assertThat(Seeds.sum(SEEDS, (seed) -> Chaos.withEntities(seed, tolerance)))
             .as("calls answered during the faults")
             .isPositive();
-    }
-
-    @Test
-    void onlyTheFirstFewActivationsOfAMemberWaitForAnyOtherMember() {
-        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(1, true));
-        SimNode node = stage.a();
-        int waiting = 0;
-        for (ChildKey key : IntStream.iterate(0, (i) -> i + 1)
-            .mapToObj((i) -> EntityKeys.of("wallet", "w" + i))
-            .filter((each) -> node.ownerOf(each).orElseThrow().equals(node.id()))
-            .limit(50)
-            .toList()) {
-            RangeScenarios.activate(stage, node, key);
-            waiting += node.running().containsKey(key) ? 0 : 1;
-            stage.awaitActive(key, node);
-        }
-        assertThat(waiting).isBetween(1, 8);
     }
 
     static Stream<PartitionToleranceStrategy> strategies() {

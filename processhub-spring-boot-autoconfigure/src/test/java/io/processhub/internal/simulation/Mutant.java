@@ -104,18 +104,31 @@ enum Mutant {
     WAITS_FOR_ALL_VOTERS(RunKind.CRASH_OF_THREE, "GrantReader", Change.NO, "isRestHarmless"),
 
     /** A voter grants an entity while it reserves the range for another member. */
-    RANGE_NOT_RESERVED(ScriptedScenario.RANGE_HOLDER_ISOLATED, "GrantTable", Change.NO, "overlapMillisLeft"),
+    RANGE_NOT_RESERVED(ScriptedScenario.RANGE_WANTED_BY_EARLIER_VERSION, "GrantTable", Change.NO, "overlapMillisLeft"),
 
     /**
-     * A voter accepts the report of an entity whose range has passed to another member.
+     * A voter accepts the report of a range although one of its entities has passed to
+     * another member.
      */
     LOST_RANGE_ACCEPTED(ScriptedScenario.RANGE_HOLDER_RESUMES, "GrantTable", Change.NO, "isOvertaken"),
 
-    /** A voter keeps confirming an entity whose range has passed to another member. */
-    LOST_ENTITY_CONFIRMED(ScriptedScenario.ENTITY_HOLDER_RESUMES, "GrantTable", Change.NO, "contestOverlaps"),
+    /** A voter does not check such a range again. */
+    LOST_RANGE_CONFIRMED(ScriptedScenario.RANGE_HOLDER_RESUMES, "GrantTable", Change.NO, "contestOverlaps"),
 
-    /** A member keeps a range although another member needs one of its entities. */
-    RANGE_RETAINED(ScriptedScenario.RANGE_NEEDED_ELSEWHERE, "QuorumProtocol", Change.NO, "releaseRangesFor"),
+    /** A range activates entities while it is being handed over. */
+    CLOSED_RANGE_ACTIVATES(ScriptedScenario.RANGE_MOVES, "HostedRange", Change.YES, "isServing"),
+
+    /** A range is handed over before its entities have ended. */
+    RANGE_ENDS_FIRST(ScriptedScenario.RANGE_MOVES, "HostedRange", Change.YES, "isEmpty"),
+
+    /** A passivated entity gets the same epoch again. */
+    ENTITY_EPOCH_REUSED(ScriptedScenario.RANGE_MOVES, "HostedRange", Change.NO, "skip"),
+
+    /** The next holder of a range does not skip the epochs of its entities. */
+    RANGE_EPOCHS_OVERLAP(ScriptedScenario.RANGE_MOVES_WITHOUT_QUORUM, "ChildTraits", Change.NO, "reservedEpochs"),
+
+    /** A restarted range begins with its first epoch again. */
+    RANGE_EPOCHS_FORGOTTEN(ScriptedScenario.RANGE_RESTARTS, "HostedRange", Change.NO, "unusedEpoch"),
 
     /** Activation: two members that hold the same epoch can both open the state. */
     EPOCH_OPENED_TWICE(RunKind.DIVERGING_ENTITIES, "StateRows", Change.YES, "isOpenedBy"),

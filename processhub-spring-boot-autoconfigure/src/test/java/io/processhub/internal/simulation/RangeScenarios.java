@@ -5,23 +5,20 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.VotingMessage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The steps of each {@link ScriptedScenario} in which two members want entities of one
- * range.
+ * The steps of each {@link ScriptedScenario} that concerns a range.
  */
 final class RangeScenarios {
 
-    private static final List<ChildKey> KEYS = neighbors(0, 3);
-
-    private static final ChildKey CONTESTED = KEYS.get(2);
+    private static final ChildKey ENTITY = EntityKeys.of("wallet", "w0");
 
     private RangeScenarios() {
     }
@@ -36,61 +33,77 @@ final class RangeScenarios {
             .toList();
     }
 
-    /** Request an activation that the member accepts even if it is not the owner. */
-    static void activate(ScenarioCluster stage, SimNode node, ChildKey key) {
+    /** Request a start that the member accepts even if it is not the owner. */
+    private static void start(ScenarioCluster stage, SimNode node, ChildSpec spec) {
         long request = stage.simulation().scheduler().random().nextLong();
         node.signal(new CoordinatorInput.Received(
-                new Message.StartChildren(node.address(), request, List.of(EntityKeys.spec(key)), 3, false, false)));
+                new Message.StartChildren(node.address(), request, List.of(spec), 3, false, false)));
     }
 
     /**
-     * Activate the contested entity without letting any time pass, and so without any
-     * message.
+     * Call the entity on every member at every moment, as callers with outdated views
+     * may.
      */
-    private static void activateAtOnce(ScenarioCluster stage, SimNode node) {
-        activate(stage, node, CONTESTED);
-        assertThat(node.running()).containsKey(CONTESTED);
+    private static void call(ScenarioCluster stage, int millis) {
+        stage.advanceUntil(millis, () -> {
+            for (SimNode node : stage.simulation().alive()) {
+                if (!node.isPaused()) {
+                    node.ranges().activateInRange(ENTITY);
+                }
+            }
+            return false;
+        });
     }
 
-    private static void acquireRange(ScenarioCluster stage, SimNode node, ChildKey entity) {
-        activate(stage, node, entity);
-        assertThat(stage.advanceUntil(3000, () -> node.active().containsKey(entity)))
-            .as("%s active on %s", entity, node.name())
-            .isTrue();
+    /** Start the range or the entity on the oldest member, and keep it there. */
+    private static void hold(ScenarioCluster stage, ChildSpec spec) {
+        stage.simulation().setup().calmChildren();
+        stage.a().signal(new CoordinatorInput.PauseMoves(true));
+        start(stage, stage.a(), spec);
+        stage.awaitActive(spec.key(), stage.a());
     }
 
-    private static void holdEmptyRange(ScenarioCluster stage) {
-        acquireRange(stage, stage.a(), KEYS.getFirst());
-        stage.advance(2000);
-        stage.awaitRenewal(stage.a());
+    private static void dropRecords(ScenarioCluster stage) {
+        stage.dropMessages(
+                (_, way) -> way.message() instanceof Message.Records || way.message() instanceof Message.Digest);
     }
 
-    static void holderIsolated(ScenarioCluster stage) {
-        holdEmptyRange(stage);
-        stage.dropMessages((from, way) -> (from == stage.a()) != way.to(stage.a()));
-        activateAtOnce(stage, stage.a());
-        acquireRange(stage, stage.b(), CONTESTED);
+    static void wantedByEarlierVersion(ScenarioCluster stage) {
+        dropRecords(stage);
+        hold(stage, EntityRanges.spec(ENTITY));
+        start(stage, stage.b(), EntityKeys.spec(ENTITY));
+        call(stage, 2000);
     }
 
-    static void holderResumes(ScenarioCluster stage, boolean reported) {
-        holdEmptyRange(stage);
-        stage.dropMessages((from, way) -> (from == stage.a() || way.to(stage.a()))
-                && !(way.message() instanceof VotingMessage)
-                || way.to(stage.a()) && from != stage.a() && !(way.message() instanceof VotingMessage.LeaseResponse));
-        activateAtOnce(stage, stage.a());
-        stage.advance(reported ? 300 : 0);
-        stage.a().pause(Duration.ofMillis(1700));
-        stage.advance(1200);
-        activate(stage, stage.b(), KEYS.get(1));
-        stage.advance(499);
-        activate(stage, stage.b(), CONTESTED);
+    static void holderResumes(ScenarioCluster stage) {
+        dropRecords(stage);
+        hold(stage, EntityRanges.spec(ENTITY));
+        stage.a().pause(Duration.ofMillis(1500));
+        stage.advance(1100);
+        start(stage, stage.b(), EntityKeys.spec(ENTITY));
+        call(stage, 2000);
     }
 
-    static void neededElsewhere(ScenarioCluster stage) {
-        holdEmptyRange(stage);
-        activateAtOnce(stage, stage.a());
-        acquireRange(stage, stage.b(), KEYS.get(1));
-        assertThat(stage.a().active()).containsKey(CONTESTED);
+    /** The entity is activated several times on each member. */
+    static void moves(ScenarioCluster stage) {
+        stage.simulation().entityAudit().expectNoFaults();
+        hold(stage, EntityRanges.spec(ENTITY));
+        for (SimNode target : List.of(stage.b(), stage.c(), stage.a())) {
+            call(stage, 4000);
+            stage.simulation().move(stage.a(), EntityRanges.of(ENTITY), target);
+            call(stage, 1000);
+            assertThat(target.running()).containsKey(EntityRanges.of(ENTITY));
+        }
+    }
+
+    static void restarts(ScenarioCluster stage) {
+        hold(stage, EntityRanges.spec(ENTITY));
+        call(stage, 500);
+        stage.dropMessages((_, _) -> true);
+        call(stage, 2000);
+        stage.dropMessages((_, _) -> false);
+        call(stage, 2000);
+        assertThat(stage.a().active()).containsKey(EntityRanges.of(ENTITY));
     }
 
 }

@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.partition.DatabaseArbiter;
+import io.processhub.partition.Divergence;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
@@ -121,24 +122,25 @@ enum ScriptedScenario {
     GRANT_KNOWN_TO_NOBODY(new ImmediateEviction(), VoterScenarios::grantKnownToNobody),
 
     /**
-     * A member that has just been cut off activates an entity of its range, and another
-     * member wants the same entity.
+     * A member that does not know of a range starts one of its entities, as an earlier
+     * version does.
      */
-    RANGE_HOLDER_ISOLATED(RangeScenarios::holderIsolated),
+    RANGE_WANTED_BY_EARLIER_VERSION(RangeScenarios::wantedByEarlierVersion),
 
     /**
-     * A member is paused before it has reported an entity, and resumes while the next
-     * holder of the range has not reported it either.
+     * Like {@link #RANGE_WANTED_BY_EARLIER_VERSION}, while the holder is paused for
+     * longer than its lease.
      */
-    RANGE_HOLDER_RESUMES((stage) -> RangeScenarios.holderResumes(stage, false)),
+    RANGE_HOLDER_RESUMES(RangeScenarios::holderResumes),
 
-    /**
-     * Like {@link #RANGE_HOLDER_RESUMES}, but the paused member had reported the entity.
-     */
-    ENTITY_HOLDER_RESUMES((stage) -> RangeScenarios.holderResumes(stage, true)),
+    /** A range moves from member to member while all of them receive calls. */
+    RANGE_MOVES(RangeScenarios::moves),
 
-    /** A member needs an entity from the range of a healthy member. */
-    RANGE_NEEDED_ELSEWHERE(RangeScenarios::neededElsewhere);
+    /** Like {@link #RANGE_MOVES}, without voters that remember the epochs. */
+    RANGE_MOVES_WITHOUT_QUORUM(new Divergence(), RangeScenarios::moves),
+
+    /** A range stops for lack of a quorum, and continues under the same claim. */
+    RANGE_RESTARTS(RangeScenarios::restarts);
 
     /**
      * A quorum of two among at most three voters, which removes lost voters immediately.

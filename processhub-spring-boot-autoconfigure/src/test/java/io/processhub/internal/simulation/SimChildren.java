@@ -13,6 +13,7 @@ import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.restart.ExitReason;
@@ -61,7 +62,7 @@ final class SimChildren {
     void forEachActive(Predicate<Instant> isAhead, BiConsumer<ChildKey, Long> consumer) {
         this.children.forEach((key, child) -> {
             if (!child.isStopping() && !child.isRetiring() && child.claim().role() == Role.ACTIVE
-                    && (this.limits.isEmpty() || isAhead.test(this.limits.getOrDefault(key, Instant.MAX)))) {
+                    && (this.limits.isEmpty() || isAhead.test(limitOf(key)))) {
                 consumer.accept(key, child.epoch());
             }
         });
@@ -124,7 +125,7 @@ final class SimChildren {
     }
 
     Instant limitOf(ChildKey key) {
-        return this.limits.getOrDefault(key, Instant.MAX);
+        return this.limits.getOrDefault(this.node.ranges().hosts(key) ? EntityRanges.of(key) : key, Instant.MAX);
     }
 
     /** Record that another member may take the child from now on. */
@@ -150,7 +151,10 @@ final class SimChildren {
         if (old != null && this.simulation.bug() == null) {
             throw new AssertionError(this.node.name() + " started " + child.key() + " twice");
         }
-        if (EntityKeys.isEntity(child.key())) {
+        if (EntityRanges.isRange(child.key())) {
+            this.node.ranges().start(child, start);
+        }
+        else if (EntityKeys.isEntity(child.key())) {
             child.activate(new SimEntity(this.simulation, this.node, child));
         }
         else {

@@ -19,7 +19,6 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
 
@@ -175,7 +174,7 @@ final class SimClient {
     /** Start an entity the way a call or a due alarm does. */
     void activate(SimNode node, ChildKey key, Consumer<StartResult> result) {
         this.activating.put(++this.requests, result);
-        node.signal(new CoordinatorInput.Start(this.requests, List.of(EntityKeys.spec(key)), List.of(), false,
+        node.signal(new CoordinatorInput.Start(this.requests, List.of(node.ranges().specOf(key)), List.of(), false,
                 Duration.ofSeconds(2), false, false));
     }
 

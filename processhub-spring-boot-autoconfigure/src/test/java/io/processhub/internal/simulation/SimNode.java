@@ -25,9 +25,10 @@ import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.support.Footprint;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +60,11 @@ final class SimNode {
     private final Member self;
 
     private final SimChildren children;
+
+    private final SimRanges ranges;
+
+    /** Whether it poses as a version that gives each entity its own record. */
+    private final boolean earlierVersion;
 
     private final SimHandover handover;
 
@@ -101,6 +107,10 @@ final class SimNode {
             .withApplication(simulation.setup().application());
         this.coordinator = new HubCoordinator(settings, this.self, this.view, (kind) -> true, 0);
         this.children = new SimChildren(simulation, this.scheduler, this);
+        this.earlierVersion = simulation.setup().isEarlierVersion();
+        this.ranges = new SimRanges(simulation, this,
+                new RangeRules(this.self.id(), this.view, this.coordinator::members,
+                        () -> !this.earlierVersion && this.coordinator.effectiveSettings().usesRanges()));
         this.handover = new SimHandover(simulation, this.scheduler, this, this.children);
         this.mapCalls = new SimMapCalls(simulation, this.scheduler, this);
     }
@@ -179,6 +189,10 @@ final class SimNode {
         return this.children;
     }
 
+    SimRanges ranges() {
+        return this.ranges;
+    }
+
     RegistryView view() {
         return this.view;
     }
@@ -218,6 +232,12 @@ final class SimNode {
     }
 
     void signal(CoordinatorInput signal) {
+        if (this.alive && !this.ranges.intercept(signal)) {
+            signalCoordinator(signal);
+        }
+    }
+
+    void signalCoordinator(CoordinatorInput signal) {
         if (!this.alive || this.withoutHub) {
             return;
         }
@@ -232,7 +252,11 @@ final class SimNode {
     }
 
     private void perform(List<Effect> effects) {
-        effects.forEach(this::perform);
+        for (Effect effect : effects) {
+            if (!this.ranges.intercept(effect)) {
+                perform(effect);
+            }
+        }
         Instant next = this.coordinator.nextTick();
         if (next.isBefore(this.nextTick) || !this.nextTick.isAfter(this.clock.now())) {
             this.nextTick = next;
@@ -332,11 +356,15 @@ final class SimNode {
         this.children.clear();
     }
 
-    private void perform(Effect effect) {
+    void perform(Effect effect) {
         switch (effect) {
             case Effect.CallMap call -> this.mapCalls.call(call);
             case Effect.ScanMap scan -> this.mapCalls.scan(scan);
             case Effect.CallArbiter question -> this.simulation.arbiter().query(this, question);
+            case Effect.Send(String to, Message.Hello hello) when this.earlierVersion -> send(new Effect.Send(to,
+                    new Message.Hello(hello.member(), hello.reply(), hello.knowsVoters(), hello.missesMember(),
+                            hello.informed(),
+                            new MemberProfile(hello.profile().settings(), hello.profile().pause(), false))));
             case Effect.Send send -> send(send);
             case Effect.PrepareChild prepare -> this.children.prepare(prepare);
             case Effect.DiscardPrepared _ -> {
@@ -351,6 +379,9 @@ final class SimNode {
             case Effect.Renewed renewed -> this.leaseEnd = renewed.until();
             case Effect.Limit limit -> this.children.limit(limit);
             case Effect.CompleteStart start -> this.simulation.client().started(start.request(), start.result());
+            case Effect.CompleteStop stop when stop.request() < 0 -> {
+                // The hub itself has requested this stop.
+            }
             case Effect.CompleteStop stop -> this.simulation.client().stopped(stop.request(), stop.result());
             case Effect.CompleteUpdate update ->
                 this.simulation.client().changed(update.request(), update.result(), this.view);
@@ -382,7 +413,7 @@ final class SimNode {
                 if (epoch == 0) {
                     this.grants.remove(key);
                 }
-                else if (!EntityRanges.isRange(key)) {
+                else {
                     this.grants.add(key);
                 }
             });

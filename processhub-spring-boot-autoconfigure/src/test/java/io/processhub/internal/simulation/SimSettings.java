@@ -52,6 +52,8 @@ final class SimSettings {
 
     private double failingStarts;
 
+    private double earlierVersions;
+
     private boolean calmChildren;
 
     private Duration mapDelay = Duration.ZERO;
@@ -131,6 +133,15 @@ final class SimSettings {
 
     Member.Application application() {
         return this.application;
+    }
+
+    /** Set the fraction of new members that give each entity its own record. */
+    void mixVersions(double fraction) {
+        this.earlierVersions = fraction;
+    }
+
+    boolean isEarlierVersion() {
+        return this.earlierVersions > 0 && this.scheduler.chance(this.earlierVersions);
     }
 
     void useMigration(MigrationStrategy strategy) {

@@ -246,8 +246,7 @@ class VotingScenariosTest {
 
     /**
      * Return whether the scenario fails. The failure must be a child that is active twice
-     * or under an outdated epoch, not merely a different outcome. The exception is a
-     * retained range, which only blocks an activation.
+     * or under an outdated epoch, not merely a different outcome.
      */
     private static boolean isShown(MutantLoader loader, Mutant mutant, long seed) throws ReflectiveOperationException {
         try {
@@ -257,7 +256,7 @@ class VotingScenariosTest {
         catch (InvocationTargetException ex) {
             assertThat(ex.getCause()).isInstanceOf(AssertionError.class)
                 .message()
-                .containsPattern((mutant == Mutant.RANGE_RETAINED) ? " active on " : ": two active | active under ");
+                .containsPattern(": two active | active under ");
             return true;
         }
     }

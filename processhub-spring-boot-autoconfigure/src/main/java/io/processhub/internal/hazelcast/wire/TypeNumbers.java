@@ -8,6 +8,7 @@ import java.util.Objects;
 import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.processhub.ChildError;
 import io.processhub.internal.protocol.CallMessage;
+import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.protocol.VotingMessage;
@@ -37,6 +38,10 @@ final class TypeNumbers {
             80,
             List.of(CallMessage.Calls.class, CallMessage.Taken.class, CallMessage.Returned.class,
                     CallMessage.CallResponse.class),
+            90,
+            List.of(EntityMessage.EntityStatus.class, EntityMessage.ListEntities.class,
+                    EntityMessage.ManageEntities.class, EntityMessage.EntityRecords.class,
+                    EntityMessage.EntityChanges.class),
             100,
             List.of(ChildError.AlreadyExists.class, ChildError.Duplicate.class, ChildError.NotFound.class,
                     ChildError.UnknownType.class, ChildError.InvalidArgs.class, ChildError.TimedOut.class,

@@ -1,0 +1,160 @@
+package io.processhub.internal.hub;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildError;
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.MemberId;
+import io.processhub.ProcessHubException;
+import io.processhub.StopResult;
+import io.processhub.internal.entity.Reactivation;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.range.EntityDirectory;
+import io.processhub.internal.range.LocalRanges;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Activates entities, and applies the requests for a child to an entity that runs within
+ * a range. Thread-safe.
+ */
+record EntityRequests(ChildLocator locator, Requests requests, LocalRanges ranges, EntityDirectory directory,
+        Reactivation reactivation) {
+
+    private static final Executor THREADS = Threads.virtual("processhub-answer")::start;
+
+    /**
+     * Activate an entity for a call that has arrived here, unless another member is known
+     * to hold it.
+     */
+    CompletionStage<?> activateHere(ChildKey entity) {
+        CompletionStage<?> local = this.ranges.activate(entity);
+        if (local != null) {
+            return local;
+        }
+        // A leaving member returns the calls at once, because it may be gone before the
+        // start ends.
+        ChildRecord row = this.locator.recordOf(entity);
+        return ((row == null || row.isRemoved()) && this.locator.gate().isOpen())
+                ? start(entity).thenCompose((_) -> Objects
+                    .<CompletionStage<?>>requireNonNullElseGet(this.ranges.activate(entity), CompletableFuture::allOf))
+                : CompletableFuture.allOf();
+    }
+
+    /**
+     * Start the range of an entity, or the entity itself if it needs its own record.
+     * @return a stage that completes with the claim if it already existed, and fails if
+     * nothing can be started now
+     */
+    CompletionStage<@Nullable Claim> start(ChildKey entity) {
+        ChildSpec spec = this.locator.isInRange(entity) ? EntityRanges.spec(entity) : EntityKeys.spec(entity);
+        return this.requests.activate(List.of(spec)).thenCompose((result) -> {
+            if (result.errors().isEmpty()) {
+                return CompletableFuture.<@Nullable Claim>completedFuture(null);
+            }
+            ChildError error = result.errors().getFirst();
+            return (error instanceof ChildError.AlreadyExists exists)
+                    ? CompletableFuture.completedFuture(exists.holders().stream().findFirst().orElse(null))
+                    : CompletableFuture.failedFuture(new ProcessHubException(error.message()));
+        });
+    }
+
+    /**
+     * Send one request to each member concerned. Each result is empty if the entity is
+     * not active, and fails if its member does not respond.
+     */
+    Map<ChildKey, CompletableFuture<Optional<ChildRecord>>> manage(EntityMessage.Action action,
+            Collection<ChildKey> entities) {
+        Map<ChildKey, CompletableFuture<Optional<ChildRecord>>> results = new LinkedHashMap<>();
+        entities.stream().collect(Collectors.groupingBy(this.locator::rangeHolder)).forEach((member, all) -> {
+            for (List<ChildKey> keys : Outbox.chunks(all)) {
+                CompletableFuture<Map<ChildKey, ChildRecord>> found = this.directory.manage(member, action, keys)
+                    .thenApply((records) -> records.stream()
+                        .collect(Collectors.toMap(ChildRecord::key, (row) -> row, (one, _) -> one)));
+                keys.forEach(
+                        (key) -> results.put(key, found.thenApply((records) -> Optional.ofNullable(records.get(key)))));
+            }
+        });
+        return results;
+    }
+
+    CompletableFuture<Optional<ChildRecord>> manage(EntityMessage.Action action, ChildKey entity) {
+        return Objects.requireNonNull(manage(action, List.of(entity)).get(entity))
+            .exceptionally((_) -> Optional.empty());
+    }
+
+    CompletableFuture<StopResult> stop(List<ChildKey> keys) {
+        Set<ChildKey> entities = keys.stream().filter(this.locator::isInRange).collect(Collectors.toSet());
+        if (entities.isEmpty()) {
+            return this.requests.stop(keys);
+        }
+        this.locator.gate().requireChanges();
+        OperatorCommandRouter.logOperatorRequest(this.requests.hubId(), "stop " + entities);
+        List<ChildKey> children = keys.stream().filter((key) -> !entities.contains(key)).toList();
+        CompletableFuture<StopResult> others = children.isEmpty()
+                ? CompletableFuture.completedFuture(new StopResult(Map.of(), List.of())) : this.requests.stop(children);
+        Map<ChildKey, CompletableFuture<Optional<ChildRecord>>> results = manage(EntityMessage.Action.STOP, entities);
+        return others.thenApplyAsync((result) -> {
+            Map<ChildKey, List<MemberId>> stopped = new LinkedHashMap<>(result.stopped());
+            List<ChildError> errors = new ArrayList<>(result.errors());
+            results.forEach((key, ended) -> {
+                try {
+                    ended.join()
+                        .ifPresentOrElse((row) -> stopped.put(key, List.of(row.claims().getFirst().member())),
+                                () -> errors.add(new ChildError.NotFound(key)));
+                }
+                catch (CompletionException ex) {
+                    errors.add(new ChildError.TimedOut(key, this.locator.rangeHolder(key).value()));
+                }
+            });
+            return new StopResult(stopped, errors);
+        }, THREADS);
+    }
+
+    /** Restart a child. For an entity of a parked range, restart that range. */
+    void restart(ChildKey key) {
+        ChildRecord range = this.locator.isInRange(key) ? this.locator.recordOf(key) : null;
+        if (range != null && range.active().filter((claim) -> claim.state() == Claim.State.FAILED).isPresent()) {
+            this.requests.restart(range.key());
+            return;
+        }
+        this.locator.gate().requireChanges();
+        Optional<ChildRecord> entity = this.locator.isInRange(key) ? manage(EntityMessage.Action.RESTART, key).join()
+                : Optional.empty();
+        entity.ifPresentOrElse(
+                (row) -> OperatorCommandRouter.logRequest(this.requests.hubId(),
+                        "restart child " + key + " on " + row.claims().getFirst().member()),
+                () -> this.requests.restart(key));
+    }
+
+    /** Move a child. An active entity moves together with its range, and stays active. */
+    CompletableFuture<Void> move(ChildKey key, MemberId target) {
+        this.locator.gate().requireRequests();
+        OperatorCommandRouter.logRequest(this.requests.hubId(), "move child " + key + " to " + target);
+        if (!this.locator.isInRange(key)) {
+            return this.requests.move(key, key, target);
+        }
+        return manage(EntityMessage.Action.FIND, key)
+            .thenCompose((entity) -> this.requests.move(key, entity.isPresent() ? EntityRanges.of(key) : key, target))
+            .thenRun(() -> this.reactivation.request(key));
+    }
+
+}

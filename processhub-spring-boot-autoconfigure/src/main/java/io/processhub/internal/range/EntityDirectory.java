@@ -1,0 +1,202 @@
+package io.processhub.internal.range;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds, lists, stops and restarts the entities within ranges, by requests to the members
+ * that run them. Thread-safe.
+ */
+public final class EntityDirectory {
+
+    /** The largest number of entities in one response. */
+    public static final int PAGE = 5000;
+
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10).plus(ChildSpec.DEFAULT_SHUTDOWN);
+
+    private static final Executor THREADS = Threads.virtual("processhub-entities")::start;
+
+    private final RangeRules rules;
+
+    private final LocalRanges ranges;
+
+    private final ChildThreads threads;
+
+    private final EntityEvents events;
+
+    private final EntityCounts counts;
+
+    private final Cluster cluster;
+
+    private final AtomicLong numbers = new AtomicLong(ThreadLocalRandom.current().nextLong());
+
+    private final Map<Long, CompletableFuture<List<ChildRecord>>> pending = new ConcurrentHashMap<>();
+
+    public EntityDirectory(RangeRules rules, LocalRanges ranges, ChildThreads threads, EntityEvents events,
+            Cluster cluster) {
+        this.rules = rules;
+        this.ranges = ranges;
+        this.threads = threads;
+        this.events = events;
+        this.cluster = cluster;
+        this.counts = new EntityCounts(rules, ranges, threads, events, cluster);
+    }
+
+    public EntityCounts counts() {
+        return this.counts;
+    }
+
+    /**
+     * Apply an action to entities on a member. The result has those that were active, and
+     * fails if the member does not respond.
+     */
+    public CompletableFuture<List<ChildRecord>> manage(MemberId member, EntityMessage.Action action,
+            List<ChildKey> keys) {
+        return request(member, () -> manage(action, keys),
+                (node, number) -> new EntityMessage.ManageEntities(node, number, action, keys),
+                (action == EntityMessage.Action.STOP) ? STOP_TIMEOUT : LOOKUP_TIMEOUT);
+    }
+
+    /**
+     * Return the first entities on some members, ordered by ID. This method blocks, and
+     * leaves out a member that does not respond.
+     */
+    public List<ChildRecord> list(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
+        Set<MemberId> holders = new HashSet<>();
+        this.rules.view().forEach((row) -> {
+            if (EntityRanges.isRange(row.key())) {
+                row.claims().stream().map(Claim::member).filter(members).forEach(holders::add);
+            }
+        });
+        List<CompletableFuture<List<ChildRecord>>> lists = holders.stream()
+            .map((member) -> list(member, filter, new ArrayList<>()))
+            .toList();
+        // An entity that moves meanwhile is reported twice.
+        Map<ChildKey, ChildRecord> found = new TreeMap<>();
+        lists.forEach((list) -> list.join()
+            .forEach((row) -> found.merge(row.key(), row,
+                    BinaryOperator.maxBy(Comparator.comparingLong(ChildRecord::epoch)))));
+        return found.values().stream().limit(Math.max(0, filter.limit())).toList();
+    }
+
+    private CompletableFuture<List<ChildRecord>> list(MemberId member, EntityMessage.EntityFilter filter,
+            List<ChildRecord> found) {
+        EntityMessage.EntityFilter page = new EntityMessage.EntityFilter(
+                found.isEmpty() ? filter.after() : found.getLast().key().value(), filter.prefix(), filter.search(),
+                Math.min(PAGE, filter.limit() - found.size()));
+        return request(member, () -> CompletableFuture.supplyAsync(() -> list(page), THREADS),
+                (node, number) -> new EntityMessage.ListEntities(node, number, page), LOOKUP_TIMEOUT)
+            .exceptionally((_) -> List.of())
+            .thenCompose((records) -> {
+                found.addAll(records);
+                return (records.size() == PAGE && found.size() < filter.limit()) ? list(member, filter, found)
+                        : CompletableFuture.completedFuture(found);
+            });
+    }
+
+    private CompletableFuture<List<ChildRecord>> request(MemberId member,
+            Supplier<CompletableFuture<List<ChildRecord>>> local, BiFunction<String, Long, Message> remote,
+            Duration timeout) {
+        if (member.equals(this.rules.self())) {
+            return local.get().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        String target = node(member);
+        String replyTo = node(this.rules.self());
+        if (target == null || replyTo == null) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        long number = this.numbers.incrementAndGet();
+        CompletableFuture<List<ChildRecord>> response = new CompletableFuture<>();
+        this.pending.put(number, response);
+        this.cluster.send(target, remote.apply(replyTo, number));
+        return response.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+            .whenComplete((_, _) -> this.pending.remove(number));
+    }
+
+    private @Nullable String node(MemberId id) {
+        return this.rules.members()
+            .get()
+            .stream()
+            .filter((member) -> member.id().equals(id))
+            .map(Member::node)
+            .findFirst()
+            .orElse(null);
+    }
+
+    /** Handle a message without blocking. */
+    public void receive(EntityMessage message) {
+        switch (message) {
+            case EntityMessage.EntityStatus status -> this.counts.receive(status);
+            case EntityMessage.EntityChanges changes -> this.events.receive(changes);
+            case EntityMessage.ListEntities request -> THREADS.execute(() -> this.cluster.send(request.replyTo(),
+                    new EntityMessage.EntityRecords(request.request(), list(request.filter()))));
+            case EntityMessage.ManageEntities request ->
+                manage(request.action(), request.keys()).thenAccept((records) -> this.cluster.send(request.replyTo(),
+                        new EntityMessage.EntityRecords(request.request(), records)));
+            case EntityMessage.EntityRecords response -> Optional.ofNullable(this.pending.get(response.request()))
+                .ifPresent((waiting) -> waiting.complete(response.records()));
+        }
+    }
+
+    private CompletableFuture<List<ChildRecord>> manage(EntityMessage.Action action, List<ChildKey> keys) {
+        List<ChildRecord> active = keys.stream().map(this.threads::recordInRange).flatMap(Stream::ofNullable).toList();
+        List<CompletableFuture<?>> ends = new ArrayList<>();
+        for (ChildRecord entity : active) {
+            RangeInstance range = (action != EntityMessage.Action.FIND) ? this.ranges.rangeOf(entity.key()) : null;
+            if (range != null) {
+                ends.add(range.stop(entity.key(), action == EntityMessage.Action.RESTART));
+            }
+        }
+        return CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new)).thenApply((_) -> active);
+    }
+
+    private List<ChildRecord> list(EntityMessage.EntityFilter filter) {
+        NavigableMap<ChildKey, ChildRecord> first = new TreeMap<>();
+        for (ChildKey key : this.threads.keysInRanges()) {
+            if ((first.size() < filter.limit() || !first.isEmpty() && key.compareTo(first.lastKey()) < 0)
+                    && filter.matches(key)) {
+                first.computeIfAbsent(key, this.threads::recordInRange);
+                if (first.size() > filter.limit()) {
+                    first.pollLastEntry();
+                }
+            }
+        }
+        return List.copyOf(first.values());
+    }
+
+}

@@ -1,0 +1,171 @@
+package io.processhub.internal.range;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.restart.ExitReason;
+import org.jspecify.annotations.Nullable;
+
+/** The ranges that run on this member. Thread-safe; never blocks. */
+public final class LocalRanges implements Runnable {
+
+    private final RangeInstance.Environment environment;
+
+    /**
+     * A range that has ended stays while this member has its claim, so that a restart
+     * continues its epochs.
+     */
+    private final Map<ChildKey, RangeInstance> ranges = new ConcurrentHashMap<>();
+
+    private List<RangeInstance> lost = List.of();
+
+    /** See {@link RangeInstance.Environment} for the parameters. */
+    public LocalRanges(ChildThreads threads, RangeRules rules, InstantSource clock, BooleanSupplier current,
+            EntityEvents events, Consumer<ChildKey> wake) {
+        this.environment = new RangeInstance.Environment(threads, rules, clock, current, events, wake);
+    }
+
+    /**
+     * Execute an action of the coordinator if it concerns a range, and return whether it
+     * did.
+     */
+    public boolean execute(Effect effect) {
+        return switch (effect) {
+            case Effect.StartChild start -> start(start);
+            case Effect.PrepareChild(ChildSpec spec) when EntityRanges.isRange(spec.key()) -> {
+                signal(new CoordinatorInput.ChildPrepared(spec.key(), null));
+                yield true;
+            }
+            case Effect.FreezeChild freeze ->
+                with(freeze.key(), (range) -> range.on(effect, freeze.epoch(), freeze.incarnation()));
+            case Effect.StopChild stop ->
+                with(stop.key(), (range) -> range.on(effect, stop.epoch(), stop.incarnation()));
+            case Effect.OfferState offer ->
+                with(offer.key(), (range) -> range.on(effect, offer.epoch(), offer.incarnation()));
+            case Effect.ChangeClaim change ->
+                with(change.key(), (range) -> range.on(effect, change.epoch(), change.incarnation()));
+            case Effect.Limit limit -> with(limit.key(), (range) -> range.limit(limit));
+            default -> false;
+        };
+    }
+
+    private boolean with(ChildKey key, Consumer<RangeInstance> action) {
+        RangeInstance range = this.ranges.get(key);
+        if (range != null) {
+            action.accept(range);
+        }
+        return range != null;
+    }
+
+    private boolean start(Effect.StartChild start) {
+        ChildKey key = start.spec().key();
+        Claim claim = start.claim();
+        if (EntityRanges.isRange(key)) {
+            RangeInstance range = new RangeInstance(start, this.ranges.get(key), this.environment);
+            this.ranges.put(key, range);
+            signal(new CoordinatorInput.ChildUp(key, claim.epoch(), claim.incarnation()));
+            range.writeSoon();
+            return true;
+        }
+        boolean declined = EntityKeys.isEntity(key)
+                && (rangeOf(key) != null || !this.environment.rules().mayRunAlone(key));
+        if (declined) {
+            signal(new CoordinatorInput.ChildExited(key, claim.epoch(), claim.incarnation(),
+                    new ExitReason.Completed()));
+            if (this.environment.threads().host().types().worksUncalled(start.spec().type())) {
+                this.environment.wake().accept(key);
+            }
+        }
+        return declined;
+    }
+
+    private void signal(CoordinatorInput input) {
+        this.environment.threads().host().signals().accept(input);
+    }
+
+    @Nullable RangeInstance rangeOf(ChildKey entity) {
+        RangeInstance range = this.ranges.get(EntityRanges.of(entity));
+        return (range != null && !range.hasEnded()) ? range : null;
+    }
+
+    /**
+     * Try to activate an entity, or return {@code null} if its range does not run here.
+     */
+    public @Nullable CompletionStage<?> activate(ChildKey entity) {
+        RangeInstance range = rangeOf(entity);
+        return (range != null) ? range.activate(entity) : null;
+    }
+
+    /** Return the number of active entities by type. */
+    Map<String, Long> counts() {
+        return this.ranges.values()
+            .stream()
+            .filter((range) -> range.size() > 0)
+            .collect(Collectors.groupingBy(RangeInstance::type, Collectors.summingLong(RangeInstance::size)));
+    }
+
+    /**
+     * Store the lists of remembered entities again, because the map may have lost them.
+     */
+    public void verify() {
+        this.ranges.values().forEach(RangeInstance::verify);
+    }
+
+    /**
+     * Publish an event of the coordinator. Applications receive events about entities,
+     * not about ranges.
+     */
+    public void publish(ProcessHubEvent event) {
+        EntityEvents events = this.environment.events();
+        if (!(event instanceof ProcessHubEvent.DuplicateResolved duplicate
+                && with(duplicate.key(),
+                        (range) -> range.forEach((entity) -> Optional
+                            .ofNullable(this.environment.threads().recordInRange(entity))
+                            .ifPresent((row) -> publish(
+                                    new ProcessHubEvent.DuplicateResolved(entity, row.epoch(), duplicate.kept()))))))) {
+            events.translate(event,
+                    (key) -> Optional.ofNullable(this.ranges.get(key)).map(RangeInstance::remembered).orElse(Set.of()));
+        }
+    }
+
+    /** Do the periodic work. Called by one thread. */
+    @Override
+    public void run() {
+        RangeRules rules = this.environment.rules();
+        boolean cordoned = rules.members()
+            .get()
+            .stream()
+            .anyMatch((member) -> member.id().equals(rules.self()) && member.status() == Member.Status.CORDONED);
+        // Removing them one run later leaves time for the events about their moves.
+        this.lost.forEach((range) -> this.ranges.remove(range.key(), range));
+        this.lost = new ArrayList<>();
+        for (RangeInstance range : this.ranges.values()) {
+            if (!range.hasEnded()) {
+                range.tick(cordoned);
+            }
+            else if (!rules.holds(range.key())) {
+                this.lost.add(range);
+            }
+        }
+    }
+
+}

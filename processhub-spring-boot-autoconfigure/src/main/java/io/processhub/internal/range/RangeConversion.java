@@ -1,0 +1,109 @@
+package io.processhub.internal.range;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.internal.child.ChildHost;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.StateQueries;
+import io.processhub.runtime.StoredState;
+import org.slf4j.Logger;
+
+/**
+ * Converts between ranges and entities with their own records, when the last member of an
+ * earlier version has left, one has joined, or the distribution strategy has changed. It
+ * stops the children of the other kind, a batch at a time. Entities that work without
+ * being called are then activated again.
+ */
+public final class RangeConversion implements Runnable {
+
+    private static final Logger log = EscapingLogger.of(RangeConversion.class);
+
+    private static final int BATCH = 500;
+
+    private static final int RUNS_PER_SCAN = 10;
+
+    private final RangeRules rules;
+
+    private final ChildHost host;
+
+    private final BooleanSupplier informed;
+
+    private final Function<List<ChildKey>, CompletableFuture<?>> stops;
+
+    private final Consumer<ChildKey> wake;
+
+    private CompletableFuture<?> batch = CompletableFuture.allOf();
+
+    private boolean usedRanges;
+
+    private int skippedRuns;
+
+    /**
+     * Create an instance for the hub's timer.
+     * @param informed whether this member has a quorum and knows the versions of all
+     * others
+     */
+    public RangeConversion(RangeRules rules, ChildHost host, BooleanSupplier informed,
+            Function<List<ChildKey>, CompletableFuture<?>> stops, Consumer<ChildKey> wake) {
+        this.rules = rules;
+        this.host = host;
+        this.informed = informed;
+        this.stops = stops;
+        this.wake = wake;
+    }
+
+    @Override
+    public void run() {
+        boolean usesRanges = this.rules.usesRanges().getAsBoolean();
+        if (!this.batch.isDone() || !this.informed.getAsBoolean()
+                || usesRanges == this.usedRanges && ++this.skippedRuns < RUNS_PER_SCAN) {
+            return;
+        }
+        List<ChildRecord> obsolete = new ArrayList<>();
+        this.rules.view().forEach((row) -> {
+            if (obsolete.size() < BATCH && this.rules.mustStop(row)) {
+                obsolete.add(row);
+            }
+        });
+        this.usedRanges = usesRanges;
+        this.skippedRuns = obsolete.isEmpty() ? 0 : RUNS_PER_SCAN;
+        if (!obsolete.isEmpty()) {
+            // An entity that is slow to end must not delay the next batch.
+            this.batch = this.stops.apply(obsolete.stream().map(ChildRecord::key).toList())
+                .thenRunAsync(() -> obsolete.forEach(this::reactivate), Threads.virtual("processhub-range")::start)
+                .copy()
+                .completeOnTimeout(null, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    private void reactivate(ChildRecord stopped) {
+        if (!EntityRanges.isRange(stopped.key())) {
+            if (this.host.types().worksUncalled(stopped.spec().type())) {
+                this.wake.accept(stopped.key());
+            }
+        }
+        else if (this.host.types().worksUncalled(EntityRanges.entityType(stopped.spec()))
+                && this.host.checkpoints().store().memory() instanceof StateQueries map) {
+            try {
+                StoredState list = map.peek(stopped.key());
+                RememberedEntities.decode((list != null) ? list.bytes() : null).forEach(this.wake);
+            }
+            catch (RuntimeException ex) {
+                log.warn("Failed to read the active entities of range {}; they continue at their next call: {}",
+                        stopped.key(), FailureText.withRoot(ex));
+            }
+        }
+    }
+
+}

@@ -1,0 +1,307 @@
+package io.processhub.internal.range;
+
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.child.ChildHost;
+import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.restart.ExitReason;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Executes the decisions of one {@link HostedRange}. Its inputs are queued and processed
+ * by one thread at a time, so no method blocks. Thread-safe.
+ */
+final class RangeInstance {
+
+    private static final Logger log = EscapingLogger.of(RangeInstance.class);
+
+    private static final Threads THREADS = Threads.virtual("processhub-range");
+
+    private final Effect.StartChild start;
+
+    private final Environment environment;
+
+    private final HostedRange range;
+
+    private final ChildHost host;
+
+    private final @Nullable RememberedEntities remembered;
+
+    private final CoalescingTasks<RememberedEntities> writes;
+
+    private final Queue<Runnable> inputs = new ConcurrentLinkedQueue<>();
+
+    private final AtomicInteger queued = new AtomicInteger();
+
+    /** The requested stops that wait for the end of their entities. */
+    private final Map<ChildKey, CompletableFuture<Boolean>> stops = new HashMap<>();
+
+    private volatile int size;
+
+    private volatile boolean open = true;
+
+    private volatile boolean ended;
+
+    /**
+     * What all ranges of a member share.
+     *
+     * @param current whether this member's view can be trusted, which it cannot after a
+     * long pause
+     * @param wake activates an entity wherever it belongs, in the background
+     */
+    record Environment(ChildThreads threads, RangeRules rules, InstantSource clock, BooleanSupplier current,
+            EntityEvents events, Consumer<ChildKey> wake) {
+    }
+
+    RangeInstance(Effect.StartChild start, @Nullable RangeInstance previous, Environment environment) {
+        this.start = start;
+        this.environment = environment;
+        this.range = new HostedRange(start, (previous != null) ? previous.range : null, this::execute, this::report);
+        this.host = environment.threads().hostOfRange(this::onSignal);
+        this.remembered = this.host.types().worksUncalled(type())
+                ? new RememberedEntities(this.host.checkpoints().store().memory(),
+                        new StateClaim(key(), start.startId(), start.claim().epoch()))
+                : null;
+        this.writes = new CoalescingTasks<>("processhub-range", this::write, (_, failure) -> log
+            .debug("Failed to store the active entities of range {}; will retry.", key(), failure));
+    }
+
+    ChildKey key() {
+        return this.start.spec().key();
+    }
+
+    String type() {
+        return EntityRanges.entityType(this.start.spec());
+    }
+
+    int size() {
+        return this.size;
+    }
+
+    boolean hasEnded() {
+        return this.ended;
+    }
+
+    Set<ChildKey> remembered() {
+        return (this.remembered != null) ? this.remembered.keys() : Set.of();
+    }
+
+    private Instant now() {
+        return this.environment.clock().instant();
+    }
+
+    private boolean isEntitled() {
+        return this.host.lease().isValid() && this.environment.rules().holds(key())
+                && this.environment.current().getAsBoolean() && !this.environment.threads().isInterrupted();
+    }
+
+    /**
+     * Queue an input.
+     * @param inline whether the current thread holds no lock and may process it
+     */
+    private void post(boolean inline, Runnable input) {
+        this.inputs.add(input);
+        if (this.queued.getAndIncrement() == 0) {
+            if (inline) {
+                process();
+            }
+            else {
+                THREADS.start(this::process);
+            }
+        }
+    }
+
+    private void process() {
+        do {
+            try {
+                this.inputs.remove().run();
+            }
+            catch (RuntimeException | Error ex) {
+                log.error("Failed to process an input of range {}; continuing with the next one.", key(), ex);
+            }
+            this.size = this.range.keys().size();
+            this.open = this.range.isOpen();
+        }
+        while (this.queued.decrementAndGet() > 0);
+    }
+
+    /**
+     * Activate an entity if that is possible now. The stage completes when it has a
+     * mailbox, or has been declined.
+     */
+    CompletionStage<?> activate(ChildKey entity) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        post(true, () -> {
+            try {
+                if (isEntitled() && this.environment.rules().mayRunInRange(entity)
+                        && !this.environment.threads().isAlive(entity)) {
+                    this.range.activate(entity, now());
+                }
+            }
+            finally {
+                done.complete(true);
+            }
+        });
+        return done;
+    }
+
+    /**
+     * Passivate or restart an entity. The stage completes when its instance has ended.
+     */
+    CompletableFuture<?> stop(ChildKey entity, boolean restart) {
+        CompletableFuture<CompletableFuture<?>> ending = new CompletableFuture<>();
+        post(true, () -> {
+            this.range.stop(entity, restart);
+            ending.complete((!restart && this.range.keys().contains(entity))
+                    ? this.stops.computeIfAbsent(entity, (_) -> new CompletableFuture<>()) : CompletableFuture.allOf());
+        });
+        return ending.thenCompose((end) -> end);
+    }
+
+    /** Execute an action of the coordinator, without occupying its thread. */
+    void on(Effect effect, long epoch, int incarnation) {
+        if (epoch == this.start.claim().epoch() && incarnation == this.start.claim().incarnation()) {
+            post(false, () -> this.range.on(effect, now()));
+        }
+    }
+
+    /**
+     * A deadline is not queued, because it must apply before the next renewal of the
+     * lease.
+     */
+    void limit(Effect.Limit limit) {
+        this.host.lease().limit((limit.epoch() >= this.start.claim().epoch()) ? limit.until() : null);
+    }
+
+    /** Pass each active entity to an action, on another thread. */
+    void forEach(Consumer<ChildKey> action) {
+        post(false, () -> this.range.keys().forEach(action));
+    }
+
+    void tick(boolean cordoned) {
+        if (!this.open) {
+            post(true, () -> this.range.tick(now(), isEntitled()));
+        }
+        else if (cordoned && this.size == 0 && (this.remembered == null
+                || !this.remembered.isChanged() && this.writes.size() == 0 && remembered().isEmpty())) {
+            post(true, this.range::completeIfEmpty);
+        }
+        else if (remembered().size() > this.size && isEntitled()) {
+            post(true,
+                    () -> remembered().stream()
+                        .filter((entity) -> !this.range.keys().contains(entity))
+                        .forEach(this.environment.wake()));
+        }
+        writeSoon();
+    }
+
+    void verify() {
+        Optional.ofNullable(this.remembered).ifPresent(RememberedEntities::invalidate);
+    }
+
+    private void remember(ChildKey entity, boolean on) {
+        if (this.remembered != null) {
+            this.remembered.set(entity, on);
+            writeSoon();
+        }
+    }
+
+    void writeSoon() {
+        if (this.remembered != null && this.remembered.isChanged() && isEntitled()) {
+            this.writes.request(this.remembered);
+        }
+    }
+
+    private void write(RememberedEntities list) {
+        if (!this.ended && isEntitled()) {
+            list.write((inherited) -> this.environment.events().inherited(key(), inherited));
+        }
+    }
+
+    private void execute(Effect effect) {
+        ChildThreads threads = this.environment.threads();
+        switch (effect) {
+            case Effect.StartChild entity -> {
+                remember(entity.spec().key(), true);
+                this.environment.events().activated(entity);
+                this.size = this.range.keys().size();
+                threads.startInRange(entity, this.host);
+            }
+            case Effect.StopChild stop -> threads.stop(stop);
+            case Effect.FreezeChild freeze -> threads.freeze(freeze);
+            case Effect.OfferState offer -> {
+                threads.offerState(offer);
+                if (this.remembered != null) {
+                    // The other side of the partition may not know this entity.
+                    this.environment.wake().accept(offer.key());
+                }
+            }
+            default -> throw new IllegalArgumentException("An entity cannot execute " + effect);
+        }
+    }
+
+    private void onSignal(CoordinatorInput signal) {
+        this.environment.events().onSignal(signal);
+        if (signal instanceof CoordinatorInput.ChildExited exited) {
+            post(true, () -> exited(exited));
+        }
+        else if (!(signal instanceof CoordinatorInput.ChildUp)) {
+            post(false, () -> this.range.on(signal, now()));
+        }
+    }
+
+    private void exited(CoordinatorInput.ChildExited exited) {
+        CompletableFuture<Boolean> stop = this.stops.remove(exited.key());
+        if (stop != null || !(exited.reason() instanceof ExitReason.Stopped)) {
+            remember(exited.key(), false);
+        }
+        this.range.on(exited, now());
+        this.size = this.range.keys().size();
+        if (!this.range.keys().contains(exited.key()) && !remembered().contains(exited.key())) {
+            this.environment.events().passivated(exited.key(), exited.epoch());
+        }
+        if (stop != null) {
+            stop.complete(true);
+        }
+    }
+
+    private void report(CoordinatorInput input) {
+        RememberedEntities list = this.remembered;
+        if (input instanceof CoordinatorInput.ChildExited && list != null) {
+            // The next holder reads the list.
+            CompletableFuture.runAsync(() -> write(list), THREADS::start).whenComplete((_, _) -> forward(input));
+        }
+        else {
+            forward(input);
+        }
+    }
+
+    private void forward(CoordinatorInput input) {
+        if (input instanceof CoordinatorInput.ChildExited) {
+            this.ended = true;
+        }
+        this.environment.threads().host().signals().accept(input);
+    }
+
+}

@@ -1,0 +1,102 @@
+package io.processhub.internal.range;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.store.StateStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entities of one range that have to continue on its next holder, because they work
+ * without being called. Their IDs are the range's entry in the state map. Conflicting
+ * lists are united, because a needless activation is harmless. Thread-safe.
+ */
+final class RememberedEntities {
+
+    private final StateStore store;
+
+    private final Set<ChildKey> keys = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean changed = true;
+
+    private StateClaim claim;
+
+    /** The version of the entry, or -1 if it has to be read. */
+    private long version = -1;
+
+    RememberedEntities(StateStore store, StateClaim claim) {
+        this.store = store;
+        this.claim = claim;
+    }
+
+    Set<ChildKey> keys() {
+        return Collections.unmodifiableSet(this.keys);
+    }
+
+    void set(ChildKey entity, boolean remembered) {
+        if (remembered ? this.keys.add(entity) : this.keys.remove(entity)) {
+            this.changed = true;
+        }
+    }
+
+    /** Write the list again, because the map may have lost it. */
+    void invalidate() {
+        this.changed = true;
+    }
+
+    boolean isChanged() {
+        return this.changed;
+    }
+
+    /**
+     * Make one attempt to store the list. This method blocks.
+     * @param inherited receives the entities that another incarnation has stored
+     */
+    synchronized void write(Consumer<List<ChildKey>> inherited) {
+        if (!this.changed) {
+            return;
+        }
+        this.changed = false;
+        try {
+            if (this.version < 0) {
+                StateCopy entry = this.store.open(this.claim).toCompletableFuture().join();
+                // A merge of the maps can raise the epoch.
+                this.claim = new StateClaim(this.claim.key(), this.claim.startId(),
+                        entry.epoch() + ((entry.startId() != this.claim.startId()) ? 1 : 0));
+                this.version = entry.version();
+                List<ChildKey> stored = decode(entry.bytes());
+                this.keys.addAll(stored);
+                inherited.accept(stored);
+            }
+            byte[] list = ValueJson.PLAIN
+                .write(this.keys.stream().map(ChildKey::value).toArray(String[]::new), String[].class)
+                .getBytes(StandardCharsets.UTF_8);
+            if (!this.store.save(this.claim, ++this.version, list)
+                .toCompletableFuture()
+                .join()
+                .equals(new StateStore.Stamp(this.claim.epoch(), this.version))) {
+                this.version = -1;
+                this.changed = true;
+            }
+        }
+        catch (RuntimeException ex) {
+            this.changed = true;
+            throw ex;
+        }
+    }
+
+    static List<ChildKey> decode(byte @Nullable [] list) {
+        return (list != null && ValueJson.PLAIN.read(new String(list, StandardCharsets.UTF_8),
+                String[].class) instanceof String[] ids) ? Stream.of(ids).map(ChildKey::of).toList() : List.of();
+    }
+
+}
