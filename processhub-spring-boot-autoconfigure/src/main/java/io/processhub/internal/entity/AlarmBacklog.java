@@ -57,11 +57,9 @@ final class AlarmBacklog {
     /**
      * Return the entities to activate now.
      * @param due the due alarms; only as many as necessary are read
-     * @param polled whether this member is responsible for an entity
      * @param elapsed a time that never decreases, by which retries are scheduled
      */
-    List<ChildKey> select(Iterator<DueAlarm> due, Predicate<ChildKey> polled, Predicate<ChildKey> active, Instant now,
-            Duration elapsed) {
+    List<ChildKey> select(Iterator<DueAlarm> due, Predicate<ChildKey> active, Instant now, Duration elapsed) {
         Map<DueAlarm, Attempts> stillDue = new HashMap<>();
         List<DueAlarm> fresh = new ArrayList<>();
         List<Map.Entry<DueAlarm, Attempts>> retries = new ArrayList<>();
@@ -70,9 +68,7 @@ final class AlarmBacklog {
         int failing = 0;
         while (fresh.size() < this.limit && due.hasNext()) {
             DueAlarm alarm = due.next();
-            if (!polled.test(alarm.key())) {
-                continue;
-            }
+
             Attempts earlier = this.attempts.get(alarm);
             boolean passivated = !active.test(alarm.key());
             if (earlier == null) {
@@ -109,6 +105,10 @@ final class AlarmBacklog {
         this.status = new AlarmStatus(
                 fresh.isEmpty() ? Duration.ZERO : Duration.between(Collections.min(fresh).time(), now), failing, null);
         return selected.stream().map(DueAlarm::key).toList();
+    }
+
+    boolean hasAttempted(DueAlarm alarm) {
+        return this.attempts.containsKey(alarm);
     }
 
     AlarmStatus status() {

@@ -3,25 +3,28 @@ package io.processhub.internal.entity;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
-import io.processhub.Member;
-import io.processhub.MemberId;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.AlarmIndex;
+import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateQueries;
 import io.processhub.internal.type.ChildClient;
@@ -29,22 +32,27 @@ import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Activates an entity when it is called or its alarm is due, using an ordinary start
- * request. For each entity type, the oldest member that has the type polls the store for
- * due alarms. Once activated, an entity fires its alarm itself. {@link AlarmBacklog}
- * limits the activations and schedules their retries.
+ * Polls the stores for this member's passivated entities whose alarm is due or whose
+ * retention has passed. Once activated, an entity fires its alarm itself.
+ * {@link AlarmBacklog} limits the activations and schedules their retries.
  */
 public final class Entities {
 
-    private static final Duration ACTIVATION_TIMEOUT = Duration.ofSeconds(10);
+    private static final WorkKind ACTIVATION = WorkKind.of("alarm-activation", 8, 256);
+
+    /**
+     * The time between two scans beyond the backlog of one type, as a multiple of the
+     * time that one takes.
+     */
+    private static final int FULL_SCAN_FACTOR = 20;
 
     private static final int MIN_BACKLOG = 100;
 
     private static final int MAX_BACKLOG = 1000;
 
-    private final MemberId self;
+    private final BackgroundWork background;
 
-    private final Supplier<List<Member>> members;
+    private final Set<ChildKey> activating = ConcurrentHashMap.newKeySet();
 
     private final Predicate<ChildKey> active;
 
@@ -64,12 +72,10 @@ public final class Entities {
 
     private final List<Poller> pollers = new CopyOnWriteArrayList<>();
 
-    public Entities(MemberId self, Supplier<List<Member>> members, Predicate<ChildKey> active,
-            Function<ChildKey, CompletionStage<?>> requests, Predicate<ChildKey> responsible, ChildTypes types,
-            StateSettings states) {
-        this.self = self;
+    public Entities(Predicate<ChildKey> active, Function<ChildKey, CompletionStage<?>> requests,
+            Predicate<ChildKey> responsible, BackgroundWork background, ChildTypes types, StateSettings states) {
+        this.background = background;
         this.maintenance = new EntityMaintenance(states, types);
-        this.members = members;
         this.active = active;
         this.responsible = responsible;
         this.requests = requests;
@@ -98,8 +104,8 @@ public final class Entities {
         for (String type : this.types.names()) {
             Duration retention = this.types.retention(type);
             if (retention != null) {
-                polling.start("apply the retention of entity type '" + type + "'",
-                        new RetentionSweep(type, retention, this.maintenance, calls, () -> isPoller(type)));
+                polling.start("apply the retention of entity type '" + type + "'", new RetentionSweep(type, retention,
+                        this.maintenance, calls, this.responsible, this.background));
             }
         }
     }
@@ -109,13 +115,15 @@ public final class Entities {
         return this.pollers.stream().map((poller) -> poller.status).reduce(AlarmStatus.NONE, AlarmStatus::plus);
     }
 
-    private boolean isPoller(String type) {
-        return this.members.get()
-            .stream()
-            .filter((member) -> member.knows(type) && !member.isLeaving())
-            .findFirst()
-            .filter((member) -> member.id().equals(this.self))
-            .isPresent();
+    private void activate(ChildKey key) {
+        this.activating.add(key);
+        this.background.submit(ACTIVATION, EntityKeys.type(key), () -> this.requests.apply(key).thenApply((_) -> true))
+            .whenComplete((_, _) -> this.activating.remove(key));
+    }
+
+    /** A pending activation must not be taken for a failed one. */
+    private boolean isActive(ChildKey key) {
+        return this.activating.contains(key) || this.active.test(key);
     }
 
     /** Polls the alarms in one store. */
@@ -123,9 +131,9 @@ public final class Entities {
 
         private final StateQueries source;
 
-        private final List<String> alarmed;
+        private final Map<String, AlarmBacklog> backlogs = new HashMap<>();
 
-        private final AlarmBacklog backlog = new AlarmBacklog(Entities.this.backlogLimit);
+        private long nextFullScan = System.nanoTime();
 
         private @Nullable AlarmIndex index;
 
@@ -141,8 +149,7 @@ public final class Entities {
 
         Poller(StateQueries source, List<String> alarmed) {
             this.source = source;
-            this.alarmed = alarmed;
-
+            alarmed.forEach((type) -> this.backlogs.put(type, new AlarmBacklog(Entities.this.backlogLimit)));
         }
 
         @Override
@@ -154,12 +161,7 @@ public final class Entities {
         }
 
         @Override
-        public void poll() throws InterruptedException, ExecutionException, TimeoutException {
-            List<String> polled = this.alarmed;
-            if (polled.isEmpty()) {
-                idle();
-                return;
-            }
+        public void poll() {
             if (this.index == null) {
                 this.index = this.source.openAlarmIndex();
             }
@@ -167,24 +169,55 @@ public final class Entities {
             Duration step = Duration.between(Objects.requireNonNullElse(this.lastPoll, now), now);
             this.elapsed = this.elapsed.plus((step.compareTo(DueWork.INTERVAL) > 0) ? step : DueWork.INTERVAL);
             this.lastPoll = now;
-            List<ChildKey> selected = this.backlog.select(this.index.due(now), (key) -> EntityKeys.isEntity(key)
-                    && polled.contains(EntityKeys.type(key)) && Entities.this.responsible.test(key),
-                    Entities.this.active, now, this.elapsed);
-            this.status = this.backlog.status();
-            if (!selected.isEmpty()) {
-                // Wait, because the next poll would take a pending activation for a
-                // failed one.
-                CompletableFuture
-                    .allOf(selected.stream()
-                        .map((key) -> Entities.this.requests.apply(key).toCompletableFuture())
-                        .toArray(CompletableFuture[]::new))
-                    .get(ACTIVATION_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            readByType(this.index, now)
+                .forEach((backlog, due) -> backlog.select(due.iterator(), Entities.this::isActive, now, this.elapsed)
+                    .forEach(Entities.this::activate));
+            this.status = backlogStatus();
+        }
+
+        /**
+         * Return the due alarms of each type for which either all or enough have been
+         * read.
+         */
+        private Map<AlarmBacklog, List<DueAlarm>> readByType(AlarmIndex alarms, Instant now) {
+            long begin = System.nanoTime();
+            boolean fullScan = begin - this.nextFullScan >= 0;
+            Map<AlarmBacklog, List<DueAlarm>> read = new HashMap<>();
+            this.backlogs.values().forEach((backlog) -> read.put(backlog, new ArrayList<>()));
+            Map<AlarmBacklog, Integer> fresh = new HashMap<>();
+            Set<AlarmBacklog> filled = new HashSet<>();
+            Iterator<DueAlarm> due = alarms.due(now);
+            while (due.hasNext()) {
+                DueAlarm alarm = due.next();
+                AlarmBacklog backlog = EntityKeys.isEntity(alarm.key())
+                        ? this.backlogs.get(EntityKeys.type(alarm.key())) : null;
+                if (backlog == null || filled.contains(backlog) || !Entities.this.responsible.test(alarm.key())) {
+                    continue;
+                }
+                Objects.requireNonNull(read.get(backlog)).add(alarm);
+                if (!backlog.hasAttempted(alarm) && !isActive(alarm.key())
+                        && fresh.merge(backlog, 1, Integer::sum) == Entities.this.backlogLimit) {
+                    filled.add(backlog);
+                    if (!fullScan || filled.size() == read.size()) {
+                        read.keySet().retainAll(filled);
+                        break;
+                    }
+                }
             }
+            this.nextFullScan = fullScan ? begin + (System.nanoTime() - begin) * FULL_SCAN_FACTOR : this.nextFullScan;
+            return read;
+        }
+
+        private AlarmStatus backlogStatus() {
+            return this.backlogs.values()
+                .stream()
+                .map(AlarmBacklog::status)
+                .reduce(AlarmStatus.NONE, AlarmStatus::plus);
         }
 
         @Override
         public void failed(Duration unpolled, String cause) {
-            this.status = new AlarmStatus(unpolled, 0, cause).plus(this.backlog.status());
+            this.status = new AlarmStatus(unpolled, 0, cause).plus(backlogStatus());
         }
 
     }

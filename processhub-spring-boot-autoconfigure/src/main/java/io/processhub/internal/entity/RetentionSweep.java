@@ -6,23 +6,25 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Gatherers;
+import java.util.function.Predicate;
 
+import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.type.ChildClient;
 
 /**
  * Walks through the entities of one type, a page per poll, and requests the expiry of
- * those that are due.
+ * those that are due and belong to this member.
  */
 final class RetentionSweep implements DueWork.Source {
 
     private static final int PAGE = 500;
 
-    private static final int CONCURRENT_REQUESTS = 50;
+    private static final WorkKind EXPIRY = WorkKind.of("retention", 4, 50);
 
     private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
@@ -34,14 +36,17 @@ final class RetentionSweep implements DueWork.Source {
 
     private final ChildClient.Caller calls;
 
-    private final BooleanSupplier responsible;
+    private final Predicate<ChildKey> responsible;
+
+    private final BackgroundWork background;
 
     private String after = "";
 
     private Instant nextPass = Instant.MIN;
 
     RetentionSweep(String type, Duration retention, EntityMaintenance maintenance, ChildClient.Caller calls,
-            BooleanSupplier responsible) {
+            Predicate<ChildKey> responsible, BackgroundWork background) {
+        this.background = background;
         this.type = type;
         this.retention = retention;
         this.maintenance = maintenance;
@@ -53,7 +58,7 @@ final class RetentionSweep implements DueWork.Source {
     public void poll() {
         StateSettings settings = this.maintenance.settings();
         Instant now = settings.entities().clock().instant();
-        if (now.isBefore(this.nextPass) || !this.responsible.getAsBoolean()) {
+        if (now.isBefore(this.nextPass)) {
             return;
         }
         List<EntityCatalog.Listed> page = Objects.requireNonNull(settings.store().forType(this.type).catalog())
@@ -65,10 +70,12 @@ final class RetentionSweep implements DueWork.Source {
         }
         // An entity whose request fails is tried again in the next pass.
         page.stream()
-            .filter(this.maintenance::mayExpire)
-            .map((entity) -> EntityMaintenance.request(this.calls, entity.key(), null).handle((_, _) -> true))
-            .gather(Gatherers.windowFixed(CONCURRENT_REQUESTS))
-            .forEach((requests) -> requests.forEach(CompletableFuture::join));
+            .filter((entity) -> this.responsible.test(entity.key()) && this.maintenance.mayExpire(entity))
+            .map((entity) -> this.background
+                .submit(EXPIRY, this.type, () -> EntityMaintenance.request(this.calls, entity.key(), null))
+                .handle((_, _) -> true))
+            .toList()
+            .forEach(CompletableFuture::join);
     }
 
 }

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 record ChildLocator(MemberId self, HubCoordinator coordinator, Ownership ownership, RegistryView view, RegistryMap map,
         RequestGate gate) {
 
+    private static final ChildKey ANY_CHILD = ChildKey.of("any");
+
     @Nullable MemberId activatingMember(ChildKey key) {
         if (!EntityKeys.isEntity(key) || !this.coordinator.quorum().held()
                 || !this.coordinator.effectiveSettings().strategies().usesRanges()) {
@@ -62,13 +64,32 @@ record ChildLocator(MemberId self, HubCoordinator coordinator, Ownership ownersh
         boolean entity = EntityKeys.isEntity(key);
         List<Member> owners = (entity && this.coordinator.effectiveSettings().strategies().usesRanges()) ? owners(key)
                 : List.of();
+        return owners.isEmpty() ? isOldestFor(key) : owners.getFirst().id().equals(this.self);
+    }
+
+    private boolean isOldestFor(ChildKey key) {
         List<Member> staying = this.coordinator.members().stream().filter((member) -> !member.isLeaving()).toList();
         return Stream
-            .of(owners.stream(), staying.stream().filter((member) -> entity && member.knows(EntityKeys.type(key))),
+            .concat(staying.stream().filter((member) -> EntityKeys.isEntity(key) && member.knows(EntityKeys.type(key))),
                     staying.stream())
-            .flatMap((members) -> members)
             .limit(1)
             .anyMatch((member) -> member.id().equals(this.self));
+    }
+
+    /**
+     * Return whether this member looks for a child's due work. Without ranges, the oldest
+     * member does so too: an earlier version relies on that, and the backoff of an alarm
+     * must outlast an activation on another member.
+     */
+    boolean pollsFor(ChildKey key) {
+        return isResponsibleFor(key)
+                || !this.coordinator.effectiveSettings().usesRanges() && (isOldestFor(key) || isOldestFor(ANY_CHILD));
+    }
+
+    /** Return the type of a child, or an empty text if it is unknown. */
+    String typeOf(ChildKey key) {
+        return EntityKeys.isEntity(key) ? EntityKeys.type(key)
+                : Optional.ofNullable(this.view.get(key)).map((row) -> row.spec().type()).orElse("");
     }
 
     /**

@@ -37,6 +37,7 @@ import io.processhub.internal.mailbox.GuardedObserver;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessagePoller;
 import io.processhub.internal.message.MessageSender;
+import io.processhub.internal.message.Receivers;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -63,6 +64,7 @@ import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.HubStores;
+import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.QuorumGuard;
 import org.jspecify.annotations.Nullable;
@@ -225,8 +227,9 @@ final class HubRun {
         this.operatorCommands = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate,
                 cluster, this::operate, this.executor);
         this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
-        this.entities = new Entities(self.id(), this.coordinator::members, (key) -> threads().isAlive(key),
-                this::activateForCaller, this.locator::isResponsibleFor, types, states);
+        this.entities = new Entities((key) -> threads().isAlive(key) || this.view.find(key).isPresent(),
+                (key) -> calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
+                this.locator::pollsFor, this.background, types, states);
         IncomingCalls incoming = new IncomingCalls(self.id(), this.locator::recordOf, this::mailbox,
                 this::activateForCaller, types.json());
         ChildObserver guardedObserver = new GuardedObserver(
@@ -237,9 +240,12 @@ final class HubRun {
                         (key) -> entityRequests().start(key), this.locator::activatingMember, this::isRejoining),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
-        this.delivery = new MessageDelivery(self.id(), states, types.json(), this.calls, (key) -> mailbox(key, false));
+        this.delivery = new MessageDelivery(self.id(), states, types.json(),
+                new Receivers(this.locator::isResponsibleFor, this.locator::typeOf, (key) -> mailbox(key, false),
+                        this::activateForCaller, this.calls),
+                this.background);
         this.sender = new MessageSender(this.hubId, this.delivery, states, types.json(), guardedObserver);
-        this.messagePoller = new MessagePoller(this.delivery, this::pollsForAll);
+        this.messagePoller = new MessagePoller(this.delivery, this.locator::pollsFor);
         // Use the cluster's time, because members compare each other's timestamps in
         // epochs and in the records of stopped children.
         MonotonicClock clock = new MonotonicClock(cluster.time());

@@ -45,6 +45,11 @@ public record MessageAttempt(StoredMessage message, MessageOutbox outbox, Boolea
         /** The method failed, and may be retried. */
         FAILED,
 
+        /**
+         * The child does not exist or cannot be activated, which fails all its messages.
+         */
+        NO_RECEIVER,
+
         /** The method threw a business exception. */
         REFUSED,
 
@@ -91,6 +96,7 @@ public record MessageAttempt(StoredMessage message, MessageOutbox outbox, Boolea
             case NOT_SUPPORTED -> Verdict.UNSUPPORTED;
             case NOT_SERIALIZABLE -> failure.notExecuted() ? Verdict.UNSUPPORTED : Verdict.FAILED;
             case CHILD_THREW -> (failure.exception() != null) ? Verdict.REFUSED : Verdict.FAILED;
+            case CHILD_STOPPED -> failure.notExecuted() ? Verdict.NO_RECEIVER : Verdict.INTERRUPTED;
             default -> Verdict.INTERRUPTED;
         }, failure.text());
     }

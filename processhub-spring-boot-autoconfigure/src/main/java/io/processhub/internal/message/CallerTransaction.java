@@ -133,7 +133,7 @@ final class CallerTransaction implements TransactionSynchronization {
             if (this.late || joinedEnded) {
                 this.shared.commitLateChanges();
             }
-            this.receivers.forEach(this.delivery::notifyReceiver);
+            this.receivers.forEach(this.delivery::deliver);
         }
     }
 

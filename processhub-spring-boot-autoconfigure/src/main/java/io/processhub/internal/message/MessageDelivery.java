@@ -1,22 +1,17 @@
 package io.processhub.internal.message;
 
-import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.processhub.ChildCallException;
-import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
@@ -28,15 +23,13 @@ import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.MessageAttempt.Outcome;
 import io.processhub.internal.mailbox.MessageAttempt.Verdict;
-import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.MessageOutbox;
-import io.processhub.internal.type.ChildClient;
-import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -48,15 +41,20 @@ public final class MessageDelivery implements MessageOutbox {
 
     private static final Logger log = EscapingLogger.of(MessageDelivery.class);
 
-    private static final ChildClient.Signature DELIVER = new ChildClient.Signature(ChildMethods.DELIVER, new Type[0],
-            void.class);
-
-    private static final int PAGE = 20;
-
     /**
-     * The number of notifications in flight above which receivers are left to polling.
+     * The first page of an inbox is small, because many are read at once and the size of
+     * their messages is unknown.
      */
-    static final int MAX_NOTIFICATIONS = 2000;
+    private static final int SMALL_PAGE = 2;
+
+    private static final int LARGE_PAGE = 32;
+
+    private static final int LARGE_MESSAGE = 4096;
+
+    /** How long a receiver executes messages before others get their turn. */
+    private static final long TURN = Duration.ofMillis(200).toNanos();
+
+    private static final int MAX_REMINDERS = 10_000;
 
     /**
      * How often a message that this version of its receiver does not support is offered
@@ -70,15 +68,17 @@ public final class MessageDelivery implements MessageOutbox {
 
     private final ValueJson json;
 
-    private final ChildClient.Caller calls;
+    private final Receivers receivers;
 
-    private final Function<ChildKey, @Nullable ChildMailbox> mailboxes;
+    private final ReceiverQueue queue;
 
-    private final CoalescingTasks<ChildKey> notifications = new CoalescingTasks<>("processhub-notify",
-            this::sendNotification, this::report);
+    private final BacklogLimit backlogLimit;
 
-    private final CoalescingTasks<ChildKey> inboxes = new CoalescingTasks<>("processhub-inbox", this::drain,
-            this::report);
+    /**
+     * When to read some inboxes again. Polling is slow to find a retry within a large
+     * backlog.
+     */
+    private final Map<ChildKey, Long> reminders = new ConcurrentHashMap<>();
 
     /** Leaves some of the hub's connections to the writes of states. */
     private final Semaphore connections = new Semaphore(2, true);
@@ -94,13 +94,24 @@ public final class MessageDelivery implements MessageOutbox {
 
     }
 
-    public MessageDelivery(MemberId self, StateSettings settings, ValueJson json, ChildClient.Caller calls,
-            Function<ChildKey, @Nullable ChildMailbox> mailboxes) {
+    public MessageDelivery(MemberId self, StateSettings settings, ValueJson json, Receivers receivers,
+            BackgroundWork background) {
         this.self = self;
         this.settings = settings;
         this.json = json;
-        this.calls = calls;
-        this.mailboxes = mailboxes;
+        this.receivers = receivers;
+        this.queue = new ReceiverQueue(background, receivers, this::takeTurn);
+        int limit = settings.messages().maxBacklog();
+        this.backlogLimit = new BacklogLimit(limit,
+                (receiver) -> withConnection(() -> requireDatabase().messages().countDue(receiver, now(), limit)));
+    }
+
+    ReceiverQueue queue() {
+        return this.queue;
+    }
+
+    BacklogLimit backlogLimit() {
+        return this.backlogLimit;
     }
 
     @Override
@@ -127,7 +138,7 @@ public final class MessageDelivery implements MessageOutbox {
         return this.settings.entities().clock().millis();
     }
 
-    <T extends @Nullable Object> T withConnection(Supplier<T> work) {
+    private <T extends @Nullable Object> T withConnection(Supplier<T> work) {
         this.connections.acquireUninterruptibly();
         try {
             return work.get();
@@ -147,8 +158,7 @@ public final class MessageDelivery implements MessageOutbox {
      * existed.
      */
     public boolean commit(List<MessageChange> changes) {
-        boolean applied = withConnection(
-                () -> requireDatabase().commit(List.of(TransactionalStore.Commit.of(changes))));
+        boolean applied = requireDatabase().commitMessages(changes);
         if (applied) {
             committed(changes);
         }
@@ -160,80 +170,103 @@ public final class MessageDelivery implements MessageOutbox {
         for (MessageChange change : changes) {
             if (change instanceof MessageChange.Send(StoredMessage message)
                     && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= now()) {
-                notifyReceiver(message.receiver());
+                deliver(message.receiver());
             }
         }
     }
 
-    void notifyReceiver(ChildKey receiver) {
-        if (pendingNotifications() < MAX_NOTIFICATIONS) {
-            this.notifications.request(receiver);
-        }
-    }
-
-    int pendingNotifications() {
-        return this.notifications.size();
-    }
-
-    private void sendNotification(ChildKey receiver) {
-        try {
-            this.calls.call(receiver, DELIVER, new Object[0], ChildClient.TIMEOUT).join();
-        }
-        catch (CompletionException | ProcessHubException ex) {
-            // A receiver that does not exist or cannot be activated fails its messages.
-            // Any other is notified again.
-            if (ex.getCause() instanceof ChildCallException failure && (failure.reason() == Reason.UNKNOWN_CHILD
-                    || failure.reason() == Reason.CHILD_STOPPED && failure.wasNotExecuted())) {
-                process(receiver, (_) -> new Outcome(Verdict.FAILED, String.valueOf(failure.getMessage())));
-            }
-        }
-    }
-
-    /** Make a child of this member execute its due messages, without blocking. */
+    /** Make a child execute its due messages, without blocking. */
     public void deliver(ChildKey receiver) {
-        this.inboxes.request(receiver);
+        this.queue.addFresh(receiver);
     }
 
-    private void drain(ChildKey receiver) {
-        boolean more = true;
-        while (more) {
-            more = process(receiver, this::execute);
+    private void remind(ChildKey receiver, long time) {
+        if (this.reminders.size() < MAX_REMINDERS) {
+            this.reminders.merge(receiver, time, Math::min);
         }
     }
 
-    /** Attempt a receiver's next messages, and return whether more may be due. */
-    private boolean process(ChildKey receiver, Function<StoredMessage, Outcome> attempt) {
-        List<StoredMessage> page = DeliveryRules
-            .order(withConnection(() -> requireDatabase().messages().next(receiver, now(), PAGE)), PAGE);
-        Set<String> blocked = new HashSet<>();
-        for (StoredMessage message : page) {
-            if (!blocked.contains(message.sender())) {
-                Outcome outcome = attempt.apply(message);
+    void queueRetries(long now) {
+        this.reminders.forEach((receiver, time) -> {
+            if (time <= now && this.reminders.remove(receiver, time)) {
+                this.queue.addToBacklog(receiver);
+            }
+        });
+    }
+
+    /**
+     * Attempt a receiver's next messages or notify its member, and return whether more
+     * may be due.
+     */
+    private boolean takeTurn(ChildKey receiver, BackgroundWork.Task task) {
+        try {
+            if (this.receivers.isLocal(receiver)) {
+                List<StoredMessage> page = read(receiver, SMALL_PAGE);
+                if (page.isEmpty()) {
+                    return false;
+                }
+                ChildMailbox mailbox = this.receivers.open(receiver);
+                if (mailbox != null) {
+                    return process(page, (message) -> execute(mailbox, message), task);
+                }
+            }
+            String cause = this.receivers.wake(receiver);
+            return cause != null
+                    && process(read(receiver, SMALL_PAGE), (_) -> new Outcome(Verdict.NO_RECEIVER, cause), task);
+        }
+        catch (RuntimeException | Error ex) {
+            report(receiver, ex);
+            return false;
+        }
+    }
+
+    private List<StoredMessage> read(ChildKey receiver, int limit) {
+        return DeliveryRules.order(requireDatabase().messages().next(receiver, now(), limit), limit);
+    }
+
+    private boolean process(List<StoredMessage> first, Function<StoredMessage, Outcome> attempt,
+            BackgroundWork.Task task) {
+        long end = System.nanoTime() + TURN;
+        List<StoredMessage> page = first;
+        int limit = SMALL_PAGE;
+        Outcome outcome = null;
+        while (true) {
+            Set<String> blocked = new HashSet<>();
+            for (StoredMessage message : page) {
+                if (blocked.contains(message.sender())) {
+                    continue;
+                }
+                if (outcome != null && (System.nanoTime() - end > 0 || !task.renew())) {
+                    return true;
+                }
+                outcome = (outcome != null && outcome.verdict() == Verdict.NO_RECEIVER) ? outcome
+                        : attempt.apply(message);
                 if (outcome.verdict() == Verdict.INTERRUPTED) {
+                    remind(message.receiver(), now());
                     return false;
                 }
                 if (!settle(message, outcome)) {
                     blocked.add(message.sender());
                 }
             }
+            if (page.size() < limit) {
+                return false;
+            }
+            limit = page.stream().anyMatch((message) -> message.size() > LARGE_MESSAGE) ? SMALL_PAGE : LARGE_PAGE;
+            page = read(page.getFirst().receiver(), limit);
         }
-        return page.size() == PAGE;
     }
 
-    private Outcome execute(StoredMessage message) {
+    private Outcome execute(ChildMailbox mailbox, StoredMessage message) {
         MessageAttempt attempt = new MessageAttempt(message, this, () -> !message.isNamed() || isStored(message),
                 new CompletableFuture<>());
-        ChildMailbox mailbox = this.mailboxes.apply(message.receiver());
-        return (mailbox != null
-                && mailbox.offer(List.of(attempt.toCall(this.self, this.json, MessageEncoder.contextOf(message)))))
-                        ? attempt.outcome().join() : new Outcome(Verdict.INTERRUPTED, "");
+        return mailbox.offer(List.of(attempt.toCall(this.self, this.json, MessageEncoder.contextOf(message))))
+                ? attempt.outcome().join() : new Outcome(Verdict.INTERRUPTED, "");
     }
 
     private boolean isStored(StoredMessage message) {
         try {
-            return withConnection(() -> Optional.ofNullable(requireDatabase().messages().find(message.slot())))
-                .filter((stored) -> stored.id().equals(message.id()))
-                .isPresent();
+            return requireDatabase().messages().exists(message);
         }
         catch (RuntimeException ex) {
             report(message.receiver(), ex);
@@ -256,7 +289,8 @@ public final class MessageDelivery implements MessageOutbox {
                     outcome.cause());
             return retry(message, UNSUPPORTED_DELAY, message.attempts(), outcome);
         }
-        if (outcome.verdict() == Verdict.FAILED && attempts < this.settings.messages().maxAttempts()) {
+        if ((outcome.verdict() == Verdict.FAILED || outcome.verdict() == Verdict.NO_RECEIVER)
+                && attempts < this.settings.messages().maxAttempts()) {
             count(Event.RETRIED).increment();
             return retry(message, EntitySettings.alarmRetryDelay(attempts), attempts, outcome);
         }
@@ -274,7 +308,9 @@ public final class MessageDelivery implements MessageOutbox {
 
     private boolean retry(StoredMessage message, Duration delay, int attempts, Outcome outcome) {
         return withConnection(() -> {
-            requireDatabase().messages().retryAt(message, now() + delay.toMillis(), attempts, outcome.cause());
+            long time = now() + delay.toMillis();
+            requireDatabase().messages().retryAt(message, time, attempts, outcome.cause());
+            remind(message.receiver(), time);
             return false;
         });
     }

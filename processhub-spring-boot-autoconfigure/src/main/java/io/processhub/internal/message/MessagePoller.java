@@ -3,20 +3,33 @@ package io.processhub.internal.message;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
+import io.processhub.ChildKey;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.MessageStore.Due;
 import io.processhub.internal.store.TransactionalStore;
 
 /**
- * Notifies the receivers of delayed messages, of retries, and of messages whose
- * notification was lost. It also deletes expired rows. One member does this; all of them
- * measure the backlog.
+ * Finds this member's receivers of delayed messages, of retries, and of messages whose
+ * notification was lost. It also measures the backlog and deletes expired rows.
+ * <p>
+ * Within a backlog it keeps two positions. The <em>head</em> reads each message once,
+ * when it falls due, so that no backlog hides another type. The <em>sweep</em> cycles
+ * through all due messages, and finds those that did not fit into the queue, committed
+ * late or have changed their member.
  */
 public final class MessagePoller implements DueWork.Source {
 
-    private static final int PAGE = 500;
+    private static final int PAGE = 5000;
+
+    /** Up to this many messages in one poll are no backlog. */
+    private static final int FEW = 100;
+
+    /** The member that is responsible for this ID deletes expired rows. */
+    private static final ChildKey PURGE = ChildKey.of("@purge");
 
     private static final int MAX_PAGES = 20;
 
@@ -24,7 +37,11 @@ public final class MessagePoller implements DueWork.Source {
 
     private final MessageDelivery delivery;
 
-    private final BooleanSupplier responsible;
+    private final Predicate<ChildKey> responsible;
+
+    private Due head = Due.START;
+
+    private Due sweep = Due.START;
 
     private long polls;
 
@@ -34,7 +51,7 @@ public final class MessagePoller implements DueWork.Source {
 
     private volatile Duration unpolled = Duration.ZERO;
 
-    public MessagePoller(MessageDelivery delivery, BooleanSupplier responsible) {
+    public MessagePoller(MessageDelivery delivery, Predicate<ChildKey> responsible) {
         this.delivery = delivery;
         this.responsible = responsible;
     }
@@ -58,8 +75,8 @@ public final class MessagePoller implements DueWork.Source {
         if (!(check ? database.checkInstalled() : database.isInstalled())) {
             return;
         }
-        if (this.responsible.getAsBoolean()) {
-            notifyReceivers(database.messages());
+        findReceivers(database.messages(), this.delivery.now());
+        if (this.responsible.test(PURGE)) {
             this.purging |= check;
             for (int page = 0; this.purging && page < MAX_PAGES; page++) {
                 this.purging = database.purgeExpired();
@@ -71,20 +88,51 @@ public final class MessagePoller implements DueWork.Source {
         }
     }
 
-    private void notifyReceivers(MessageStore store) {
-        for (int page = 0; page < MAX_PAGES
-                && this.delivery.pendingNotifications() + PAGE <= MessageDelivery.MAX_NOTIFICATIONS; page++) {
-            long now = this.delivery.now();
-            List<MessageStore.Due> due = store.findDue(now, PAGE);
-            due.stream().map(MessageStore.Due::receiver).distinct().forEach(this.delivery::notifyReceiver);
+    private void findReceivers(MessageStore store, long now) {
+        this.delivery.queueRetries(now);
+        int turns = this.delivery.queue().takeTurnCount();
+        if (!this.head.equals(Due.START)) {
+            advanceSweep(store, now, turns);
+        }
+        for (int page = 0; page < MAX_PAGES; page++) {
+            List<Due> due = store.findDue(now, this.head, PAGE);
+            boolean few = page == 0 && due.size() <= FEW;
+            ownReceivers(due, now).forEach(few ? this.delivery::deliver : this.delivery.queue()::addToBacklog);
+            this.head = (due.isEmpty() || few && this.head.equals(Due.START)) ? this.head : due.getLast();
             if (due.size() < PAGE) {
                 return;
             }
-            // Move a full page to the back, so that stuck receivers cannot hide the
-            // others.
-            long age = now - due.stream().mapToLong(MessageStore.Due::readyAt).max().orElse(now);
-            store.postpone(due.stream().map(MessageStore.Due::slot).toList(), now + Math.clamp(age / 2, 3_000, 60_000));
         }
+    }
+
+    /** Read one page, or enough to move twice as fast as the deliveries. */
+    private void advanceSweep(MessageStore store, long now, int turns) {
+        long wanted = 2L * turns;
+        for (int page = 0; page < MAX_PAGES; page++) {
+            List<Due> due = store.findDue(now, this.sweep, PAGE);
+            List<ChildKey> own = ownReceivers(due, now);
+            own.forEach(this.delivery.queue()::addToBacklog);
+            this.head = (this.sweep.equals(Due.START) && due.size() <= FEW) ? Due.START : this.head;
+            this.sweep = (due.size() < PAGE) ? Due.START : due.getLast();
+            // A page of stuck messages counts too, so that other traffic does not cause a
+            // full scan each time.
+            wanted -= Math.max(own.size(), PAGE / 10);
+            if (due.size() < PAGE || wanted <= 0) {
+                return;
+            }
+        }
+    }
+
+    private List<ChildKey> ownReceivers(List<Due> due, long now) {
+        due.stream()
+            .collect(Collectors.groupingBy(Due::receiver, Collectors.counting()))
+            .forEach(this.delivery.backlogLimit()::found);
+        return due.stream()
+            .filter((message) -> message.retryAt() <= now)
+            .map(Due::receiver)
+            .distinct()
+            .filter(this.responsible)
+            .toList();
     }
 
 }

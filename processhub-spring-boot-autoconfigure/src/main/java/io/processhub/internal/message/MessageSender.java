@@ -1,10 +1,7 @@
 package io.processhub.internal.message;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 
 import io.processhub.ChildCallException;
@@ -31,10 +28,6 @@ import io.processhub.runtime.NotStoredException;
  */
 public final class MessageSender {
 
-    private static final long COUNT_VALIDITY = Duration.ofSeconds(1).toNanos();
-
-    private static final int MAX_COUNTS = 10_000;
-
     /**
      * Outside a child, each thread is a sender, so that its messages keep their order.
      */
@@ -49,14 +42,6 @@ public final class MessageSender {
     private final ValueJson json;
 
     private final ChildObserver observer;
-
-    private final Map<ChildKey, Count> backlogs = new ConcurrentHashMap<>();
-
-    /**
-     * A receiver's backlog when it was counted, plus the messages sent from here since.
-     */
-    private record Count(long at, AtomicInteger due) {
-    }
 
     public MessageSender(String hubId, MessageDelivery delivery, StateSettings settings, ValueJson json,
             ChildObserver observer) {
@@ -80,7 +65,7 @@ public final class MessageSender {
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), this::context);
-        requireRoom(store, stored);
+        requireRoom(stored);
         add(new MessageChange.Send(stored));
         return stored.id();
     }
@@ -107,29 +92,19 @@ public final class MessageSender {
         return observed.context();
     }
 
-    private void requireRoom(MessageStore store, StoredMessage message) {
+    private void requireRoom(StoredMessage message) {
         int limit = this.settings.messages().maxBacklog();
-        Count count = this.backlogs.get(message.receiver());
-        if (message.dueAt() > message.sentAt() || count != null && System.nanoTime() - count.at() < COUNT_VALIDITY
-                && count.due().incrementAndGet() <= limit) {
-            return;
-        }
-        int due = countDue(store, message, limit);
-        if (due >= limit) {
+        if (message.dueAt() <= message.sentAt() && !admit(message.receiver())) {
             throw new ChildCallException(message.receiver(), ChildCallException.Reason.OVERLOADED,
                     "child '" + message.receiver() + "': the message was not sent, because " + limit
                             + " messages are waiting for this child (processhub.messages.max-backlog)",
                     null);
         }
-        if (this.backlogs.size() >= MAX_COUNTS) {
-            this.backlogs.clear();
-        }
-        this.backlogs.put(message.receiver(), new Count(System.nanoTime(), new AtomicInteger(due + 1)));
     }
 
-    private int countDue(MessageStore store, StoredMessage message, int limit) {
+    private boolean admit(ChildKey receiver) {
         try {
-            return this.delivery.withConnection(() -> store.countDue(message.receiver(), message.sentAt(), limit));
+            return this.delivery.backlogLimit().admit(receiver);
         }
         catch (NotStoredException ex) {
             UnitOfWork call = UnitOfWork.current();

@@ -2,6 +2,7 @@ package io.processhub.internal.store;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,16 @@ public interface MessageStore {
     @Nullable StoredMessage find(String slot);
 
     /**
+     * Return whether a message has been neither removed nor replaced. Concurrent calls
+     * share a query.
+     */
+    boolean exists(StoredMessage message);
+
+    /**
      * Return a receiver's next due messages: up to the limit without a delay, in the
      * order of sending, and as many delayed ones, in the order of their times. Senders
-     * that have a message awaiting a retry are left out.
+     * that have a message awaiting a retry are left out. Concurrent calls with the same
+     * limit share a query.
      */
     List<StoredMessage> next(ChildKey receiver, long now, int limit);
 
@@ -30,22 +38,34 @@ public interface MessageStore {
     /** Record a failed attempt, unless the message has been removed. */
     void retryAt(StoredMessage message, long time, int attempts, String error);
 
-    /** Return the messages whose receivers should be notified, longest waiting first. */
-    List<Due> findDue(long now, int limit);
-
-    /** Hide messages from {@link #findDue} until a time. They can still be delivered. */
-    void postpone(List<String> slots, long until);
+    /**
+     * Return the messages whose time has come, oldest first, beginning after one that was
+     * returned earlier.
+     */
+    List<Due> findDue(long now, Due after, int limit);
 
     /**
      * Return messages in the order of their times, beginning after the cursor of an
      * earlier page.
      */
-    Page list(StoredMessage.Status status, @Nullable String after, int limit);
+    default Page list(StoredMessage.Status status, @Nullable String after, int limit) {
+        return list(status, after, limit, (_) -> true);
+    }
+
+    /**
+     * List the messages that pass a filter. The search for a page is limited, so even an
+     * empty page may have a successor.
+     */
+    Page list(StoredMessage.Status status, @Nullable String after, int limit, Predicate<StoredMessage> filter);
 
     Backlog backlog(long now);
 
-    /** A message that is due. */
-    record Due(String slot, ChildKey receiver, long readyAt) {
+    /** A message whose time has come, although it may await a retry. */
+    record Due(ChildKey receiver, long readyAt, long sequence, long retryAt) {
+
+        /** Precedes all messages. */
+        public static final Due START = new Due(ChildKey.of("start"), Long.MIN_VALUE, 0, 0);
+
     }
 
     /** Some messages, and the cursor of the next page if there may be one. */

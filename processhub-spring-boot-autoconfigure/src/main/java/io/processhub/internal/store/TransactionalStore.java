@@ -42,6 +42,12 @@ public interface TransactionalStore {
     boolean commit(List<Commit> commits);
 
     /**
+     * Apply changes atomically, and return whether the consumed messages existed.
+     * Concurrent calls may share a transaction.
+     */
+    boolean commitMessages(List<MessageChange> changes);
+
+    /**
      * Ensure that a write whose outcome is unknown does not take effect later.
      * @return {@code true} if the write has certainly not been committed
      */

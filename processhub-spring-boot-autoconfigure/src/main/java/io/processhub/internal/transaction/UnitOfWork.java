@@ -510,7 +510,7 @@ public class UnitOfWork {
     private void commitMessages(List<MessageChange> messages) {
         TransactionalStore database = this.child.database();
         try {
-            if (database != null && !database.commit(List.of(TransactionalStore.Commit.of(messages)))) {
+            if (database != null && !database.commitMessages(messages)) {
                 throw new NotStoredException("the message has been consumed or canceled in the meantime");
             }
         }

@@ -27,8 +27,8 @@ class AlarmBacklogTest {
     }
 
     private List<ChildKey> poll(int second) {
-        return this.backlog.select(this.due.iterator(), (_) -> true, this.active::contains,
-                Instant.ofEpochSecond(second), Duration.ofSeconds(second));
+        return this.backlog.select(this.due.iterator(), this.active::contains, Instant.ofEpochSecond(second),
+                Duration.ofSeconds(second));
     }
 
     @Test

@@ -124,6 +124,22 @@ class AlarmLoadClusterTest {
     }
 
     @Tag("extended")
+    @Test
+    void backlogOfOneTypeDoesNotHideTheAlarmOfAnother() {
+        start("jdbc");
+        this.mail.responds = new CompletableFuture<>();
+        try {
+            JdbcTemplate jdbc = new JdbcTemplate(this.member.context().getBean(DataSource.class));
+            jdbc.execute(
+                    "insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version, alarm_at) select 'default', concat('@entity/', case x when 3000 then 'bell' else 'reminder' end, '/r', x), 1, 1, x from system_range(1, 3000)");
+            await().until(() -> this.mail.sent.contains("bell"));
+        }
+        finally {
+            this.mail.responds.complete(true);
+        }
+    }
+
+    @Tag("extended")
     @ParameterizedTest
     @CsvSource({ "jdbc, onAlarm", "none, onAlarm", "jdbc, onActivate" })
     void failingAlarmsBackOffWhilePassivated(String store, String failing, CapturedOutput output) {
@@ -161,7 +177,7 @@ class AlarmLoadClusterTest {
             .allMatch((timer) -> timer.count() > 0);
     }
 
-    @Import({ Reminder.class, TestApplications.Database.class })
+    @Import({ Reminder.class, Bell.class, TestApplications.Database.class })
     static class Mail {
 
         final TestClock clock = new TestClock(Instant.parse("2030-01-01T00:00:00Z"));
@@ -186,6 +202,16 @@ class AlarmLoadClusterTest {
                 this.failures.incrementAndGet();
                 throw new IllegalStateException("the mail server is down");
             }
+        }
+
+    }
+
+    @HubProcess(value = "bell", idleTimeout = "10m")
+    record Bell(Mail mail) implements AlarmListener {
+
+        @Override
+        public void onAlarm() {
+            this.mail.sent.add("bell");
         }
 
     }

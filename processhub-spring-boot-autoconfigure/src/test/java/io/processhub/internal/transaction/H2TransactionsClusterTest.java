@@ -208,7 +208,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
     }
 
     @Test
-    void keyedCallIsRetriedIfTheDatabaseFailsWhileItSends() throws Exception {
+    void sendRunsNoQuery() throws Exception {
         Handle account = this.cluster.create("durable");
         Handle receiver = this.cluster.create("durable");
         AtomicInteger attempts = new AtomicInteger();
@@ -224,7 +224,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
                 this.cluster.jdbc().execute("alter table if exists UNAVAILABLE rename to PROCESSHUB_MESSAGE");
             }
         }));
-        assertThat(attempts).hasValueGreaterThan(1);
+        assertThat(attempts).hasValue(1);
         account.assertState(1L);
         receiver.awaitState(2L);
     }

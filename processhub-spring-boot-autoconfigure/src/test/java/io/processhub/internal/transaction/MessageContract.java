@@ -3,18 +3,24 @@ package io.processhub.internal.transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Refused;
 import org.junit.jupiter.api.Test;
@@ -218,6 +224,12 @@ abstract class MessageContract {
             status.setRollbackOnly();
             this.hub.send(counted);
         })) != null);
+        // The sender may run on the other member, which learns of the backlog with its
+        // next poll.
+        await().untilAsserted(() -> assertThatThrownBy(() -> this.sender.call().plain(script((a) -> {
+            a.hub().send(counted);
+            throw new Refused();
+        }))).hasMessageContaining("max-backlog"));
         assertThatThrownBy(() -> this.sender.call().plain(script((a) -> {
             a.add(1);
             a.hub().send(counted);
@@ -229,6 +241,70 @@ abstract class MessageContract {
         this.hub.resume(paused.id()).join();
         drain(paused);
         assertThat(delivered).hasValue(700);
+    }
+
+    private TransactionalStore database() {
+        return this.cluster.bean(LocalHub.class).messages().requireDatabase();
+    }
+
+    /** Return a message that can be stored without notifying its receiver. */
+    private static StoredMessage unannounced(Handle to, long sentAt, String script) {
+        String id = UUID.randomUUID().toString();
+        return new StoredMessage(id, id, "test",
+                new StoredMessage.Invocation(to.id(), "Account#plain(java.lang.String)", "[\"" + script + "\"]"), null,
+                "{}", sentAt, 0, StoredMessage.Status.PENDING, 0, null);
+    }
+
+    @Test
+    void pollingFindsMessagesBeforeAndBehindAStuckBacklog() {
+        Handle paused = this.cluster.create("ordinary");
+        this.hub.pause(paused.id()).join();
+        long now = this.cluster.clock().millis();
+        for (int i = 0; i < 26; i++) {
+            database().commitMessages(
+                    Stream.<MessageChange>generate(() -> new MessageChange.Send(unannounced(paused, now, "")))
+                        .limit(200)
+                        .toList());
+        }
+        database()
+            .commitMessages(List.of(new MessageChange.Send(unannounced(this.receiver, now, script((a) -> a.add(1))))));
+        this.receiver.awaitState(1L);
+        database().commitMessages(
+                List.of(new MessageChange.Send(unannounced(this.receiver, now - 1, script((a) -> a.add(2))))));
+        this.receiver.awaitState(1L, 2L);
+        this.cluster.jdbc().update("delete from PROCESSHUB_MESSAGE where receiver = ?", paused.id());
+    }
+
+    @Test
+    void ofConcurrentCommitsThatConsumeOneMessageExactlyOneSucceeds() {
+        List<StoredMessage> messages = Stream.generate(() -> unannounced(this.receiver, Long.MAX_VALUE, ""))
+            .limit(20)
+            .toList();
+        messages.forEach((message) -> database().commitMessages(List.of(new MessageChange.Send(message))));
+        assertThat(messages.stream()
+            .flatMap((message) -> Stream.of(message, message))
+            .gather(Gatherers.mapConcurrent(40,
+                    (message) -> Optional.of(message)
+                        .filter((_) -> database().commitMessages(List.of(new MessageChange.Consume(message))))))
+            .flatMap(Optional::stream)).isEqualTo(messages);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void failedConditionCommitsNeitherTheStateNorAnyMessage(boolean replaced) {
+        AtomicInteger attempts = new AtomicInteger();
+        this.hub.send(this.sender.message((a) -> {
+            long attempt = attempts.incrementAndGet();
+            a.add(attempt);
+            a.hub().send(deposit(attempt));
+            if (attempt == 1) {
+                a.jdbc()
+                    .update(replaced ? "update PROCESSHUB_ENTITY set epoch = epoch + 1 where child_key = ?"
+                            : "update PROCESSHUB_MESSAGE set id = 'another' where receiver = ?", this.sender.id());
+            }
+        }));
+        this.receiver.awaitState(2L);
+        this.sender.assertState(2L);
     }
 
     @Test

@@ -2,13 +2,17 @@ package io.processhub.internal.transaction;
 
 import java.sql.Connection;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 import javax.sql.DataSource;
 
 import io.processhub.ChildCallException;
+import io.processhub.HubMessage;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.support.PostgresServer;
 import org.junit.jupiter.api.Tag;
@@ -17,10 +21,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 @Tag("extended")
 class PostgresTransactionsClusterTest extends DatabaseContracts {
@@ -124,6 +130,50 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
         assertThat(attempts).hasValueGreaterThan(1);
         account.assertState(1L);
         assertThat(account.rows()).isEmpty();
+    }
+
+    @Test
+    void backlogSharesCommitsAndKeepsTheOrderOfEachReceiver() {
+        List<AccountCluster.Handle> receivers = IntStream.range(0, 200)
+            .mapToObj((i) -> new AccountCluster.Handle(this.cluster, "@entity/durable/backlog-" + i))
+            .toList();
+        this.cluster.bean(TransactionTemplate.class)
+            .executeWithoutResult((_) -> LongStream.range(0, 3)
+                .forEach((amount) -> receivers.forEach((to) -> this.cluster.hub()
+                    .send(to.message((a) -> a.add(amount)).after(Duration.ofSeconds(1))))));
+        this.cluster.clock().advance(Duration.ofSeconds(1));
+        await().until(() -> this.cluster.jdbc()
+            .queryForList("select 1 from PROCESSHUB_MESSAGE where receiver like '%backlog-%'")
+            .isEmpty());
+        assertThat(this.cluster.jdbc()
+            .queryForObject(
+                    "select count(distinct xmin::text) from PROCESSHUB_ENTITY where child_key like '%backlog-%'",
+                    Integer.class))
+            .isLessThan(200);
+        assertThat(receivers).allSatisfy((to) -> assertThat(to.call().amounts()).containsExactly(0L, 1L, 2L));
+    }
+
+    @Test
+    void backlogOfSlowTransactionsLeavesConnectionsToCalls() throws Refused {
+        AtomicInteger done = new AtomicInteger();
+        String slow = script((a) -> {
+            a.jdbc().execute("select pg_sleep(0.1)");
+            done.incrementAndGet();
+        });
+        for (int i = 0; i < 300; i++) {
+            AccountCluster.Handle to = this.cluster.create("durable");
+            to.call().amounts();
+            this.cluster.hub()
+                .send(HubMessage.toChild(Accounts.Account.class, to.id(), (account) -> account.transactional(slow))
+                    .after(Duration.ofSeconds(1)));
+        }
+        AccountCluster.Handle unrelated = this.cluster.create("durable");
+        unrelated.call().transactional(script((a) -> a.book(1)));
+        this.cluster.clock().advance(Duration.ofSeconds(1));
+        await().until(() -> done.get() >= 50);
+        unrelated.call().transactional(script((a) -> a.book(2)));
+        assertThat(done).as("messages that preceded the call").hasValueLessThan(200);
+        await().until(() -> done.get() >= 300);
     }
 
 }

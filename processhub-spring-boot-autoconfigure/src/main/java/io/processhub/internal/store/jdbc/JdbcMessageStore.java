@@ -7,29 +7,39 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
+import io.processhub.internal.store.TransactionalStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of messages. A query always begins at the oldest remaining row instead of
- * after the last one seen, so it finds a message whose transaction commits late.
+ * The table of messages. An inbox is always read from its oldest remaining row, so a
+ * message whose transaction commits late is not skipped.
  * <p>
  * Each index serves one query, and no other index has that query's first column, so plans
  * do not depend on statistics. {@code inbox} is the receiver of a pending message,
  * {@code retry_inbox} that of a message awaiting a retry, {@code queue} is the hub and
- * the status, and {@code poll_queue} is the hub of a pending message.
+ * the status, and {@code poll_queue} is the hub of a pending message. Only earlier
+ * versions query {@code poll_queue}.
  */
 final class JdbcMessageStore implements MessageStore {
 
@@ -39,6 +49,23 @@ final class JdbcMessageStore implements MessageStore {
 
     private static final int PURGE_SIZE = 1000;
 
+    private static final int MIN_SCAN = 100;
+
+    private static final Set<String> NUMERIC = Set.of("sent_at", "due_at", "attempts", "ready_at", "poll_at",
+            "retry_at");
+
+    private static final String INSERT_ARRAYS = "(%1$s) select %1$s from unnest(?::text[], %2$s) n (child_key, %1$s)"
+        .formatted(String.join(", ", COLUMNS),
+                COLUMNS.stream()
+                    .map((column) -> NUMERIC.contains(column) ? "?::text[]::bigint[]" : "?::text[]")
+                    .collect(Collectors.joining(", ")));
+
+    /**
+     * With outdated statistics, PostgreSQL would read and sort a whole backlog for each
+     * page, or compile a cheap query.
+     */
+    private static final String BY_INDEX = "set local enable_sort = off; set local enable_bitmapscan = off; set local jit = off; ";
+
     private final SqlExecutor executor;
 
     private final String table;
@@ -47,11 +74,24 @@ final class JdbcMessageStore implements MessageStore {
 
     private final String select;
 
+    private final Map<Status, String> queues = new EnumMap<>(Status.class);
+
+    private final Map<Integer, SharedRequests<InboxRead, Map<String, List<StoredMessage>>>> inboxReads = new ConcurrentHashMap<>();
+
+    private final SharedRequests<String, Set<String>> idReads = new SharedRequests<>(this::readIds);
+
+    private record InboxRead(String inbox, long now) {
+    }
+
     JdbcMessageStore(SqlExecutor executor, String table, String hubId) {
         this.executor = executor;
         this.table = table;
         this.hubId = hubId;
-        this.select = "select seq, " + String.join(", ", COLUMNS) + " from " + table;
+        this.select = "select seq, " + String.join(", ", COLUMNS.subList(0, COLUMNS.indexOf("hub_id")))
+                + ", ready_at from " + table;
+        for (Status status : Status.values()) {
+            this.queues.put(status, TextDigest.hex(hubId, status.name()));
+        }
     }
 
     private String inbox(ChildKey receiver) {
@@ -59,7 +99,7 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     private String queue(Status status) {
-        return TextDigest.hex(this.hubId, status.name());
+        return Objects.requireNonNull(this.queues.get(status));
     }
 
     @Override
@@ -102,6 +142,64 @@ final class JdbcMessageStore implements MessageStore {
         }
         insert(session, sent.values());
         return true;
+    }
+
+    /**
+     * Return whether changes are few, and only consume messages or insert new ones, so
+     * that they cannot affect each other.
+     */
+    static boolean areIndependent(List<MessageChange> changes) {
+        return sizeOf(changes) <= 1 << 20 && changes.stream()
+            .allMatch((change) -> change instanceof MessageChange.Consume(StoredMessage consumed)
+                    && consumed.status() == Status.PENDING
+                    || change instanceof MessageChange.Send(StoredMessage message) && !message.isNamed()
+                            && message.status() == Status.PENDING);
+    }
+
+    static int sizeOf(List<MessageChange> changes) {
+        return Math.clamp(changes.stream()
+            .mapToLong((change) -> (change instanceof MessageChange.Send send) ? send.message().size() : 128)
+            .sum(), 0, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Return the parts of a PostgreSQL statement that apply the independent changes of
+     * each written row.
+     */
+    PostgresEntitySql.MessageParts partsFor(List<TransactionalStore.Commit> commits) {
+        List<List<Object>> consumed = new ArrayList<>();
+        List<List<Object>> sent = new ArrayList<>();
+        for (TransactionalStore.Commit commit : commits) {
+            String row = Objects.requireNonNull(commit.write()).key().value();
+            for (MessageChange change : commit.attachments().messages()) {
+                if (change instanceof MessageChange.Consume(StoredMessage message)) {
+                    consumed.add(List.of(row, message.slot(), message.id(), message.status()));
+                }
+                else {
+                    sent.add(new ArrayList<>(values(((MessageChange.Send) change).message())));
+                    sent.getLast().addFirst(row);
+                }
+            }
+        }
+        PostgresEntitySql.MessageParts parts = new PostgresEntitySql.MessageParts(new Sql(""), new Sql(""),
+                new Sql(""));
+        if (!consumed.isEmpty()) {
+            parts.before()
+                .add("held as (select child_key, slot from unnest(?::text[], ?::text[], ?::text[], ?::text[]) c (child_key, slot, id, status), lateral (select from "
+                        + this.table
+                        + " m where m.slot = c.slot and m.id = c.id and m.status = c.status for update) found), ",
+                        Sql.textColumns(consumed));
+            parts.condition().add(" where (select count(distinct slot) from held) = ?", consumed.size());
+            parts.after()
+                .add(", consumed as (delete from " + this.table + " where slot = any(array(select slot from held"
+                        + PostgresEntitySql.IF_WRITTEN + ")))");
+        }
+        if (!sent.isEmpty()) {
+            parts.after()
+                .add(", sent as (insert into " + this.table + " " + INSERT_ARRAYS + PostgresEntitySql.IF_WRITTEN + ")",
+                        Sql.textColumns(sent));
+        }
+        return parts;
     }
 
     private void cancel(SqlSession session, List<String> slots) throws SQLException {
@@ -170,14 +268,11 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     private <T> List<T> query(Sql sql, SqlSession.RowReader<T> reader) {
-        // With outdated statistics, PostgreSQL would read and sort a whole backlog for
-        // each page.
-        return this.executor
-            .execute((session) -> session.query(
-                    new Sql((session.dialect() == Dialect.POSTGRESQL)
-                            ? "set local enable_sort = off; set local enable_bitmapscan = off; " : "")
-                        .add(sql),
-                    reader));
+        return this.executor.execute((session) -> query(session, sql, reader));
+    }
+
+    private static <T> List<T> query(SqlSession session, Sql sql, SqlSession.RowReader<T> reader) throws SQLException {
+        return session.query(new Sql((session.dialect() == Dialect.POSTGRESQL) ? BY_INDEX : "").add(sql), reader);
     }
 
     @Override
@@ -189,18 +284,51 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
+    public boolean exists(StoredMessage message) {
+        return this.idReads.execute(message.slot(), 0).contains(message.id());
+    }
+
+    private Set<String> readIds(List<String> slots) {
+        return Set.copyOf(query(new Sql("select id from " + this.table + " where ").in("slot", slots),
+                (row) -> row.getString(1)));
+    }
+
+    @Override
     public List<StoredMessage> next(ChildKey receiver, long now, int limit) {
-        String inbox = inbox(receiver);
-        String page = "(" + this.select
-                + " where inbox = ? and due_at between ? and ? and sender not in (select sender from " + this.table
-                + " where retry_inbox = ? and retry_at > ?) order by inbox, due_at, seq limit " + limit + ")";
-        return query(new Sql(page, inbox, 0L, 0L, inbox, now).add(" union all " + page, inbox, 1L, now, inbox, now),
-                (row) -> Map.entry(row.getLong("seq"), read(row)))
+        return this.inboxReads
+            .computeIfAbsent(limit,
+                    (_) -> new SharedRequests<>(
+                            (reads) -> this.executor.execute((session) -> readInboxes(session, reads, limit))))
+            .execute(new InboxRead(inbox(receiver), now), 0)
+            .getOrDefault(receiver.value(), List.of());
+    }
+
+    private Map<String, List<StoredMessage>> readInboxes(SqlSession session, List<InboxRead> reads, int limit)
+            throws SQLException {
+        long now = reads.stream().mapToLong(InboxRead::now).max().orElseThrow();
+        List<String> inboxes = reads.stream().map(InboxRead::inbox).distinct().toList();
+        boolean postgres = session.dialect() == Dialect.POSTGRESQL;
+        String inbox = postgres ? "wanted.name" : "?";
+        String page = "(" + this.select + " where inbox = " + inbox
+                + " and due_at between ? and ? and sender not in (select sender from " + this.table
+                + " where retry_inbox = " + inbox + " and retry_at > ?) order by inbox, due_at, seq limit " + limit
+                + ")";
+        String pages = page + " union all " + page;
+        Map<Long, StoredMessage> bySequence = new TreeMap<>();
+        for (List<String> part : postgres ? List.of(inboxes) : session.split(inboxes, (_) -> 0)) {
+            Sql sql = postgres
+                    ? new Sql(PostgresEntitySql.CACHED_PLAN
+                            + "select m.* from unnest(?::text[]) wanted (name), lateral (" + pages + ") m",
+                            part.toArray(String[]::new), 0L, 0L, now, 1L, now, now)
+                    : new Sql("").each(part, pages, " union all ",
+                            (name) -> List.of(name, 0L, 0L, name, now, name, 1L, now, name, now));
+            query(session, sql, (row) -> Map.entry(row.getLong("seq"), read(row)))
+                .forEach((row) -> bySequence.put(row.getKey(), row.getValue()));
+        }
+        return bySequence.values()
             .stream()
-            .sorted(Map.Entry.comparingByKey())
-            .map(Map.Entry::getValue)
             .sorted(Comparator.comparingLong(StoredMessage::dueAt))
-            .toList();
+            .collect(Collectors.groupingBy((message) -> message.call().receiver()));
     }
 
     @Override
@@ -220,44 +348,60 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
-    public List<Due> findDue(long now, int limit) {
-        return query(
-                new Sql("select slot, receiver, ready_at from " + this.table
-                        + " where poll_queue = ? and poll_at <= ? order by poll_queue, poll_at limit " + limit,
-                        queue(Status.PENDING), now),
-                (row) -> new Due(row.getString(1), ChildKey.of(row.getString(2)), row.getLong(3)));
+    public List<Due> findDue(long now, Due after, int limit) {
+        return this.executor.execute((session) -> query(session,
+                new Sql("select receiver, ready_at, seq, retry_at from " + this.table
+                        + " where queue = ? and ready_at <= ?", queue(Status.PENDING), now)
+                    .add(pageAfter(session, after.readyAt(), after.sequence(), limit)),
+                (row) -> new Due(ChildKey.of(row.getString(1)), row.getLong(2), row.getLong(3), row.getLong(4))));
+    }
+
+    /**
+     * Many messages can have the same time, so the index must find the position among
+     * them.
+     */
+    private static Sql pageAfter(SqlSession session, long time, long sequence, int limit) {
+        return ((session.dialect() == Dialect.POSTGRESQL) ? new Sql(" and (ready_at, seq) > (?, ?)", time, sequence)
+                : new Sql(" and ready_at >= ? and (ready_at > ? or ready_at = ? and seq > ?)", time, time, time,
+                        sequence))
+            .add(" order by queue, ready_at, seq limit " + limit);
     }
 
     @Override
-    public void postpone(List<String> slots, long until) {
-        this.executor.inTransaction((session) -> {
-            String byKey = session.dialect().byPrimaryKey(this.table);
-            List<String> unlocked = session.query(
-                    new Sql("select slot from " + byKey + " where ").in("slot", slots).add(" for update skip locked"),
-                    (row) -> row.getString(1));
-            return unlocked.isEmpty() ? 0
-                    : session.update(new Sql("update " + byKey + " set poll_at = greatest(poll_at, ?) where ", until)
-                        .in("slot", unlocked));
-        });
-    }
-
-    @Override
-    public Page list(Status status, @Nullable String after, int limit) {
-        Sql sql = new Sql(this.select + " where queue = ?", queue(status));
-        if (after != null) {
-            if (!after.matches("\\d{1,18}-\\d{1,18}")) {
-                throw new IllegalArgumentException(
-                        "after: not a cursor (expected: the value of 'next' in the previous page)");
+    public Page list(Status status, @Nullable String after, int limit, Predicate<StoredMessage> filter) {
+        List<StoredMessage> found = new ArrayList<>();
+        String cursor = after;
+        int size = Math.max(limit + 1, MIN_SCAN);
+        for (int scanned = 0; scanned < Backlog.MAX_COUNT; scanned += size) {
+            List<Map.Entry<String, StoredMessage>> rows = rowsAfter(status, cursor, size);
+            for (Map.Entry<String, StoredMessage> row : rows) {
+                if (filter.test(row.getValue())) {
+                    if (found.size() == limit) {
+                        return new Page(found, cursor);
+                    }
+                    found.add(row.getValue());
+                }
+                cursor = row.getKey();
             }
-            String[] parts = after.split("-", 2);
-            long time = Long.parseLong(parts[0]);
-            sql.add(" and ready_at >= ? and (ready_at > ? or seq > ?)", time, time, Long.parseLong(parts[1]));
+            if (rows.size() < size) {
+                return new Page(found, null);
+            }
         }
-        List<Map.Entry<String, StoredMessage>> rows = query(
-                sql.add(" order by queue, ready_at, seq limit " + (limit + 1)),
-                (row) -> Map.entry(row.getLong("ready_at") + "-" + row.getLong("seq"), read(row)));
-        return new Page(rows.stream().limit(limit).map(Map.Entry::getValue).toList(),
-                (rows.size() > limit) ? rows.get(limit - 1).getKey() : null);
+        return new Page(found, cursor);
+    }
+
+    /** Return messages with their cursors. */
+    private List<Map.Entry<String, StoredMessage>> rowsAfter(Status status, @Nullable String after, int limit) {
+        if (after != null && !after.matches("\\d{1,18}-\\d{1,18}")) {
+            throw new IllegalArgumentException(
+                    "after: not a cursor (expected: the value of 'next' in the previous page)");
+        }
+        long[] position = (after != null) ? Stream.of(after.split("-", 2)).mapToLong(Long::parseLong).toArray()
+                : new long[] { Long.MIN_VALUE, 0 };
+        return this.executor.execute((session) -> query(session,
+                new Sql(this.select + " where queue = ?", queue(status))
+                    .add(pageAfter(session, position[0], position[1], limit)),
+                (row) -> Map.entry(row.getLong("ready_at") + "-" + row.getLong("seq"), read(row))));
     }
 
     @Override

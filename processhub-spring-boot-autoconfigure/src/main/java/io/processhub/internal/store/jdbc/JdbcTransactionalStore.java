@@ -12,8 +12,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 
 import javax.sql.DataSource;
 
@@ -26,8 +28,10 @@ import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -48,6 +52,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     private final SessionWatchdog watchdog;
 
     private final JdbcMessageStore messages;
+
+    private final SharedRequests<Commit, Optional<Boolean>> messageCommits = new SharedRequests<>(this::commitTogether);
+
+    /** Leaves some of the hub's connections to the writes of states. */
+    private final Semaphore singleCommits = new Semaphore(2, true);
 
     private final String entityTable;
 
@@ -163,8 +172,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     public boolean commit(List<Commit> commits) {
         commits.forEach(this::shrinkBeforePurge);
         return this.executor.execute((session) -> {
-            if (writesKeysWithRows(session, commits) && commits.stream()
-                .allMatch((commit) -> commit.attachments().messages().isEmpty() && !commit.attachments().purge())) {
+            if (isOneStatement(session, commits)) {
                 return apply(session, commits);
             }
             session.begin();
@@ -174,6 +182,38 @@ public final class JdbcTransactionalStore implements TransactionalStore {
             }
             return applied;
         });
+    }
+
+    @Override
+    public boolean commitMessages(List<MessageChange> changes) {
+        Commit commit = Commit.of(changes);
+        Optional<Boolean> shared = JdbcMessageStore.areIndependent(changes)
+                ? this.messageCommits.execute(commit, JdbcMessageStore.sizeOf(changes)) : Optional.empty();
+        return shared.orElseGet(() -> {
+            this.singleCommits.acquireUninterruptibly();
+            try {
+                return commit(List.of(commit));
+            }
+            finally {
+                this.singleCommits.release();
+            }
+        });
+    }
+
+    /**
+     * Commit messages, or return nothing if one commit may have caused the rollback of
+     * the others.
+     */
+    private Optional<Boolean> commitTogether(List<Commit> commits) {
+        try {
+            return Optional.of(commit(commits)).filter((applied) -> applied || commits.size() == 1);
+        }
+        catch (NotStoredException ex) {
+            if (commits.size() == 1) {
+                throw ex;
+            }
+            return Optional.empty();
+        }
     }
 
     /**
@@ -200,9 +240,10 @@ public final class JdbcTransactionalStore implements TransactionalStore {
             }
             changes.addAll(commit.attachments().messages());
         }
-        boolean written = writesKeysWithRows(session, commits) ? writeTogether(session, writes, receipts)
-                : writeInTurn(session, writes, receipts);
-        if (!written || !this.messages.apply(session, changes)) {
+        if (isOneStatement(session, commits)) {
+            return writeTogether(session, writes, receipts, this.messages.partsFor(commits));
+        }
+        if (!writeInTurn(session, writes, receipts) || !this.messages.apply(session, changes)) {
             return false;
         }
         for (Commit commit : commits) {
@@ -225,20 +266,23 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         return receipts;
     }
 
-    private static boolean writesKeysWithRows(SqlSession session, List<Commit> commits) {
+    private static boolean isOneStatement(SqlSession session, List<Commit> commits) {
         return session.dialect() == Dialect.POSTGRESQL
-                && commits.stream().allMatch((commit) -> commit.write() instanceof Replace)
-                && commits.stream().anyMatch((commit) -> !commit.attachments().receipts().isEmpty());
+                && commits.stream().anyMatch((commit) -> !commit.attachments().isEmpty())
+                && commits.stream()
+                    .allMatch((commit) -> commit.write() instanceof Replace && !commit.attachments().purge())
+                && JdbcMessageStore.areIndependent(
+                        commits.stream().flatMap((commit) -> commit.attachments().messages().stream()).toList());
     }
 
-    private boolean writeTogether(SqlSession session, List<Write> writes, Map<KeyId, Receipt> receipts)
-            throws SQLException {
+    private boolean writeTogether(SqlSession session, List<Write> writes, Map<KeyId, Receipt> receipts,
+            PostgresEntitySql.MessageParts parts) throws SQLException {
         List<Replace> rows = writes.stream()
             .map(Replace.class::cast)
             .sorted(Comparator.comparing(Replace::key))
             .toList();
         return session
-            .update(PostgresEntitySql.replaceWithKeys(this.entityTable, rows, this.keys, receipts),
+            .update(PostgresEntitySql.replaceWithAttachments(this.entityTable, rows, this.keys, receipts, parts),
                     (count) -> count.getInt(1))
             .getFirst() == rows.size();
     }

@@ -21,6 +21,22 @@ final class PostgresEntitySql {
      */
     static final String CACHED_PLAN = "set local plan_cache_mode = force_generic_plan; ";
 
+    /**
+     * With "is true", this stays a filter. A join could change the order in which
+     * messages are inserted.
+     */
+    static final String IF_WRITTEN = " where (child_key in (select child_key from written)) is true";
+
+    /**
+     * What messages add to the statement that writes their children's rows.
+     *
+     * @param before locks the consumed messages
+     * @param condition holds if all of them exist
+     * @param after deletes and inserts messages
+     */
+    record MessageParts(Sql before, Sql condition, Sql after) {
+    }
+
     private PostgresEntitySql() {
     }
 
@@ -39,28 +55,39 @@ final class PostgresEntitySql {
     }
 
     static Sql replace(String table, String hubId, List<Replace> rows) {
-        return new Sql(CACHED_PLAN).add(upsert(table, hubId, rows));
+        return new Sql(CACHED_PLAN).add(upsert(table, hubId, rows, new Sql("")));
     }
 
     /**
-     * Replace rows, store the idempotency keys of those that were replaced, and select
+     * Replace rows, store the keys and messages of those that were replaced, and select
      * their number.
      */
-    static Sql replaceWithKeys(String table, List<Replace> rows, KeyTable keyTable, Map<KeyId, Receipt> keys) {
+    static Sql replaceWithAttachments(String table, List<Replace> rows, KeyTable keyTable, Map<KeyId, Receipt> keys,
+            MessageParts messages) {
+        return new Sql(CACHED_PLAN + "with ").add(messages.before())
+            .add("written as (")
+            .add(upsert(table, keyTable.hubId(), rows, messages.condition()))
+            .add(" returning e.child_key)")
+            .add(keys.isEmpty() ? new Sql("") : insertKeys(keyTable, keys))
+            .add(messages.after())
+            .add(" select count(*) from written");
+    }
+
+    private static Sql insertKeys(KeyTable keyTable, Map<KeyId, Receipt> keys) {
         List<Receipt> receipts = List.copyOf(keys.values());
-        return new Sql(CACHED_PLAN + "with written as (").add(upsert(table, keyTable.hubId(), rows))
-            .add(" returning e.child_key), keyed as (insert into " + keyTable.table()
-                    + " (id, hub_id, arguments, reply, received_at) select id, ?, arguments, reply, received_at",
-                    keyTable.hubId())
+        return new Sql(
+                ", keyed as (insert into " + keyTable.table()
+                        + " (id, hub_id, arguments, reply, received_at) select id, ?, arguments, reply, received_at",
+                keyTable.hubId())
             .add(" from unnest(?::text[], ?::text[], ?::bigint[], ?::bytea[], ?::bigint[])",
                     keys.keySet().stream().map((key) -> key.row().value()).toArray(String[]::new),
                     keys.keySet().stream().map(keyTable::id).toArray(String[]::new),
                     numbers(receipts, Receipt::arguments),
                     receipts.stream().map((receipt) -> receipt.reply()).toArray(byte[][]::new),
                     numbers(receipts, Receipt::receivedAt))
-            .add(" k (child_key, id, arguments, reply, received_at) where child_key in (select child_key from written)"
+            .add(" k (child_key, id, arguments, reply, received_at)" + IF_WRITTEN
                     + " on conflict (id) do update set arguments = excluded.arguments, reply = excluded.reply,"
-                    + " received_at = excluded.received_at) select count(*) from written");
+                    + " received_at = excluded.received_at)");
     }
 
     /**
@@ -69,7 +96,7 @@ final class PostgresEntitySql {
      * table's statistics are. A table from before the column of the write time existed
      * gets none.
      */
-    private static Sql upsert(String table, String hubId, List<Replace> rows) {
+    private static Sql upsert(String table, String hubId, List<Replace> rows, Sql condition) {
         boolean timed = rows.stream().anyMatch((row) -> row.writtenAt() != 0);
         String columns = JdbcEntityStore.COLUMNS + (timed ? ", written_at" : "");
         return new Sql("insert into " + table + " as e (" + columns + ") select " + columns)
@@ -85,8 +112,10 @@ final class PostgresEntitySql {
             .add(") s (child_key, content, epoch, version, alarm_at, written_at, old_epoch, min_version, max_version),"
                     + " lateral (select hub_id from " + table + " t where t.hub_id = ? and t.child_key = s.child_key"
                     + " and t.epoch = s.old_epoch and t.version between s.min_version and s.max_version"
-                    + " for no key update) matched on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
-                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at", hubId)
+                    + " for no key update) matched", hubId)
+            .add(condition)
+            .add(" on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
+                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at")
             .add(timed ? ", written_at = coalesce(excluded.written_at, e.written_at)" : "");
     }
 

@@ -58,6 +58,18 @@ public final class Sql {
         return add(column + " in (").each(values, "?", ", ", List::of).add(")");
     }
 
+    /** Return one array parameter for each column of some rows. */
+    static Object[] textColumns(List<List<Object>> rows) {
+        @Nullable String[][] columns = new String[rows.getFirst().size()][rows.size()];
+        for (int row = 0; row < rows.size(); row++) {
+            for (int column = 0; column < columns.length; column++) {
+                Object value = rows.get(row).get(column);
+                columns[column][row] = (value instanceof Null) ? null : value.toString();
+            }
+        }
+        return columns;
+    }
+
     String text() {
         return this.text.toString();
     }

@@ -26,6 +26,7 @@ import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
@@ -157,7 +158,8 @@ class MillionRowsTest {
         operations.put("list the first page", () -> store.catalog().list(new EntityCatalog.Range("k", "", 100)));
         operations.put("list the last page", () -> store.catalog().list(new EntityCatalog.Range("k", "k1999899", 100)));
         operations.put("read an inbox", () -> store.messages().next(ChildKey.of("r"), 1_500_000, 20));
-        operations.put("poll due messages", () -> store.messages().findDue(1_500_000, 500));
+        operations.put("poll due messages", () -> store.messages()
+            .findDue(1_500_000, new MessageStore.Due(ChildKey.of("r"), 1_200_000, 0, 0), 500));
         operations.put("look up and purge keys", () -> {
             store.findKeys(List.of(new TransactionalStore.KeyId(ChildKey.of("k"), new UUID(1, 1))));
             store.purgeExpired();

@@ -1,0 +1,133 @@
+package io.processhub.internal.message;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.BiPredicate;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.WorkKind;
+
+/**
+ * Gives the receivers that may have due messages their turns as background work, one turn
+ * at a time each. It is bounded, because polling finds again what it drops. Thread-safe;
+ * never blocks.
+ */
+final class ReceiverQueue {
+
+    private static final WorkKind BACKLOG = WorkKind.of("backlog", 4, 256);
+
+    /**
+     * A new message overtakes a burst. Polling also adds the overtaken receivers to the
+     * backlog.
+     */
+    private static final WorkKind FRESH = WorkKind.of("inbox", 4, 256).withNewestFirst();
+
+    /**
+     * Has its own limits, because an unreachable member must not delay local receivers.
+     */
+    private static final WorkKind REMOTE = WorkKind.of("notify", 16, 256).withNewestFirst();
+
+    private static final int MAX_FRESH_PER_TYPE = 2000;
+
+    private static final int MAX_BACKLOG_PER_TYPE = 20_000;
+
+    private final Map<Lane, SequencedMap<ChildKey, BackgroundWork.Task>> waiting = new HashMap<>();
+
+    /** Whether each receiver has been notified again during its turn. */
+    private final Map<ChildKey, Boolean> running = new HashMap<>();
+
+    private final BackgroundWork background;
+
+    private final Receivers receivers;
+
+    private final BiPredicate<ChildKey, BackgroundWork.Task> turn;
+
+    private int turns;
+
+    private record Lane(WorkKind kind, String type) {
+    }
+
+    /**
+     * Create a queue, given the work of one turn, which returns whether more messages may
+     * be due.
+     */
+    ReceiverQueue(BackgroundWork background, Receivers receivers, BiPredicate<ChildKey, BackgroundWork.Task> turn) {
+        this.background = background;
+        this.receivers = receivers;
+        this.turn = turn;
+    }
+
+    /** Add the receiver of a message that has just become due. */
+    void addFresh(ChildKey receiver) {
+        Lane lane = new Lane(this.receivers.isLocal(receiver) ? FRESH : REMOTE, this.receivers.types().apply(receiver));
+        synchronized (this) {
+            if (this.running.replace(receiver, true) == null) {
+                Optional.ofNullable(tasks(lane).remove(receiver)).ifPresent(BackgroundWork.Task::release);
+                add(lane, receiver);
+                if (tasks(lane).size() > MAX_FRESH_PER_TYPE) {
+                    tasks(lane).pollFirstEntry().getValue().release();
+                }
+            }
+        }
+    }
+
+    /**
+     * Add a receiver behind the others of its type, unless it is known or there are too
+     * many.
+     */
+    synchronized void addToBacklog(ChildKey receiver) {
+        Lane lane = new Lane(BACKLOG, this.receivers.types().apply(receiver));
+        if (!this.running.containsKey(receiver) && tasks(lane).size() < MAX_BACKLOG_PER_TYPE) {
+            add(lane, receiver);
+        }
+    }
+
+    /** Return how many turns have begun since the last call. */
+    synchronized int takeTurnCount() {
+        int count = this.turns;
+        this.turns = 0;
+        return count;
+    }
+
+    private SequencedMap<ChildKey, BackgroundWork.Task> tasks(Lane lane) {
+        return this.waiting.computeIfAbsent(lane, (_) -> new LinkedHashMap<>());
+    }
+
+    private void add(Lane lane, ChildKey receiver) {
+        tasks(lane).computeIfAbsent(receiver,
+                (_) -> this.background.execute(lane.kind(), lane.type(), (task) -> run(lane, receiver, task)));
+    }
+
+    private void run(Lane lane, ChildKey receiver, BackgroundWork.Task task) {
+        if (begin(lane.type(), receiver, task)) {
+            boolean more = this.turn.test(receiver, task);
+            if (end(receiver)) {
+                addFresh(receiver);
+            }
+            else if (more) {
+                addToBacklog(receiver);
+            }
+        }
+    }
+
+    private synchronized boolean begin(String type, ChildKey receiver, BackgroundWork.Task task) {
+        for (WorkKind kind : List.of(BACKLOG, FRESH, REMOTE)) {
+            BackgroundWork.Task other = tasks(new Lane(kind, type)).remove(receiver);
+            if (other != null && other != task) {
+                other.release();
+            }
+        }
+        this.turns++;
+        return !this.running.merge(receiver, false, (_, _) -> true);
+    }
+
+    private synchronized boolean end(ChildKey receiver) {
+        return Boolean.TRUE.equals(this.running.remove(receiver));
+    }
+
+}

@@ -1,0 +1,73 @@
+package io.processhub.internal.message;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.runtime.BackgroundWork;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The limits stay at their minimum, because nothing adjusts them. */
+class ReceiverQueueTest {
+
+    private final BackgroundWork background = new BackgroundWork(() -> true);
+
+    private final List<String> turns = new CopyOnWriteArrayList<>();
+
+    private final Semaphore completions = new Semaphore(0);
+
+    private final ReceiverQueue queue = new ReceiverQueue(this.background,
+            new Receivers((key) -> !key.value().contains("remote"), (key) -> key.value().substring(0, 1), (_) -> null,
+                    null, null),
+            (receiver, _) -> {
+                this.turns.add(receiver.value());
+                this.completions.acquireUninterruptibly();
+                return false;
+            });
+
+    private static Stream<ChildKey> keys(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj((i) -> ChildKey.of(prefix + i));
+    }
+
+    @AfterEach
+    void stop() {
+        this.background.close(new IllegalStateException());
+        this.completions.release(100);
+    }
+
+    @Test
+    void fullBacklogAndUnreachableMemberDelayNeitherAnotherTypeNorAFreshMessage() {
+        keys("a", 30_000).forEach(this.queue::addToBacklog);
+        keys("a-remote", 100).forEach(this.queue::addFresh);
+        this.queue.addToBacklog(ChildKey.of("b"));
+        this.queue.addFresh(ChildKey.of("a9999"));
+        await().untilAsserted(() -> assertThat(this.turns).hasSize(22).contains("a0", "a3", "b", "a9999"));
+    }
+
+    @Test
+    void freshMessageOvertakesABurst() {
+        keys("a", 5000).forEach(this.queue::addFresh);
+        await().until(() -> this.turns.contains("a3"));
+        this.queue.addFresh(ChildKey.of("a-fresh"));
+        this.completions.release();
+        await().until(() -> this.turns.contains("a-fresh"));
+    }
+
+    @Test
+    void notificationsDuringATurnCauseOneMoreTurnAfterIt() {
+        this.queue.addToBacklog(ChildKey.of("a"));
+        await().until(() -> this.turns.size() == 1);
+        Stream.of("a", "a", "a", "b").map(ChildKey::of).forEach(this.queue::addFresh);
+        await().untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b"));
+        this.completions.release(100);
+        await().untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b", "a"));
+    }
+
+}
