@@ -62,7 +62,7 @@ public final class ProcessHubEndpoint {
      * with 202 as soon as they are accepted.
      */
     private static final Set<String> DONE = Set.of("start", "stop", "pause", "resume", "move", "discard-message",
-            "replace-state", "delete-entity");
+            "discard-dead-letters", "replace-state", "delete-entity");
 
     private final List<OperatedHub> hubs;
 
@@ -146,7 +146,8 @@ public final class ProcessHubEndpoint {
      * @param weight the weight of the member that would join or change ({@code plan})
      * @param type the child type to filter by ({@code children}, {@code entities},
      * {@code entity})
-     * @param search a part of the child ID to filter by, in any case ({@code children})
+     * @param search a part of the child ID to filter by, in any case ({@code children}),
+     * or words in the receiver, method or error ({@code messages})
      * @param prefix the beginning of the IDs to list ({@code entities})
      * @return the requested part, or a problem that explains why the request was rejected
      */
@@ -220,8 +221,9 @@ public final class ProcessHubEndpoint {
      * {@code restart}, {@code move}, {@code cordon}, {@code uncordon}, {@code weight},
      * {@code drain}, {@code
      * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger},
-     * {@code retry-message}, {@code discard-message}, {@code replace-state},
-     * {@code delete-entity} and {@code
+     * {@code retry-message}, {@code discard-message}, {@code retry-dead-letters},
+     * {@code discard-dead-letters}, {@code replace-state}, {@code delete-entity} and
+     * {@code
      * reset-cluster-size}
      * @param id the ID of the child ({@code start}, {@code stop}, {@code pause},
      * {@code resume}, {@code restart}, {@code
@@ -241,6 +243,8 @@ public final class ProcessHubEndpoint {
      * @param slot the slot of a pending named message ({@code discard-message})
      * @param revision the revision of the state to replace ({@code replace-state})
      * @param json the new state ({@code replace-state})
+     * @param search words that the receiver, method or error must contain
+     * ({@code retry-dead-letters}, {@code discard-dead-letters})
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */
@@ -248,7 +252,8 @@ public final class ProcessHubEndpoint {
     public WebEndpointResponse<Object> act(SecurityContext context, @Selector String hub, @Selector String operation,
             @Nullable String id, @Nullable String member, @Nullable String members, @Nullable String weight,
             @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags,
-            @Nullable String tag, @Nullable String slot, @Nullable String revision, @Nullable String json) {
+            @Nullable String tag, @Nullable String slot, @Nullable String revision, @Nullable String json,
+            @Nullable String search) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.write(operation);
         }
@@ -258,6 +263,8 @@ public final class ProcessHubEndpoint {
             return named.localHub().runAsOperator(AuditTrail.name(context), () -> switch (operation) {
                 case "retry-message" -> new MessageOperations(named).retry(id);
                 case "discard-message" -> new MessageOperations(named).discard(id, slot);
+                case "retry-dead-letters" -> new MessageOperations(named).retryAll(search, values(context));
+                case "discard-dead-letters" -> new MessageOperations(named).discardAll(search, values(context));
                 case "replace-state" -> new EntityActions(named, type, id).replace(revision, json, values(context));
                 case "delete-entity" -> new EntityActions(named, type, id).delete();
                 default ->
@@ -265,8 +272,35 @@ public final class ProcessHubEndpoint {
             });
         });
         this.audit.write(context, operation,
-                new AuditTrail.ActionParameters(hub, id, member, members, weight, tag, type), answer);
+                new AuditTrail.ActionParameters(hub, id, member, members, weight, tag, type, search), answer);
         return answer;
+    }
+
+    /**
+     * Perform an operator action, without a {@code search}.
+     * @param context the security context
+     * @param hub the ID of the hub
+     * @param operation the name of the action
+     * @param id the request parameter of that name
+     * @param member the request parameter of that name
+     * @param members the request parameter of that name
+     * @param weight the request parameter of that name
+     * @param force the request parameter of that name
+     * @param type the request parameter of that name
+     * @param args the request parameter of that name
+     * @param tags the request parameter of that name
+     * @param tag the request parameter of that name
+     * @param slot the request parameter of that name
+     * @param revision the request parameter of that name
+     * @param json the request parameter of that name
+     * @return the response
+     */
+    public WebEndpointResponse<Object> act(SecurityContext context, String hub, String operation, @Nullable String id,
+            @Nullable String member, @Nullable String members, @Nullable String weight, @Nullable String force,
+            @Nullable String type, @Nullable String args, @Nullable String tags, @Nullable String tag,
+            @Nullable String slot, @Nullable String revision, @Nullable String json) {
+        return act(context, hub, operation, id, member, members, weight, force, type, args, tags, tag, slot, revision,
+                json, null);
     }
 
     /**

@@ -1,6 +1,6 @@
 import { act, read } from "./api.js";
 import { h, patch } from "./dom.js";
-import { button, children, findMember, mainReplica, memberName, number } from "./widgets.js";
+import { button, children, count, findMember, mainReplica, memberName, number } from "./widgets.js";
 
 /** The operator actions, with their confirmations and results. Each function takes the view's context and returns a button. */
 
@@ -102,6 +102,19 @@ export const retryMessage = (context, { id, method, receiver }) => confirmed(con
 export const discardMessage = (context, { id, slot, state, method, receiver, compensation }) => confirmed(context, "Discard", `message ${id}`,
   `${method} will never be delivered to ${receiver}. ${compensation && state === "PENDING" ? "Its onFailure message is not sent either. " : ""}This cannot be undone.`,
   "discard-message", { id, slot: slot ?? undefined }, "Discarded the message.", { class: "danger" });
+
+/** Offer to retry and discard all dead letters that match a search. */
+export function retryOrDiscardAll(context, search) {
+  const subject = search ? `dead letters that match ${search}` : "dead letters";
+  const fields = search ? { search } : {};
+  const done = (verb) => (result) => `${verb} ${count(result.count, "dead letter")}.${result.more ? " Repeat the action for the rest." : ""}`;
+  return [
+    confirmed(context, "Retry all", subject, "This includes those on other pages. Later messages from the same senders may already have taken effect.",
+      "retry-dead-letters", fields, done("Retried")),
+    confirmed(context, "Discard all", subject, "This includes those on other pages. They will never be delivered. This cannot be undone.",
+      "discard-dead-letters", fields, done("Discarded"), { class: "danger" }),
+  ];
+}
 
 export const deleteEntity = (context, { type, id }) => confirmed(context, "Delete", id,
   "The entity's state, alarm and idempotency keys are deleted. The next call finds a new entity. This cannot be undone.",

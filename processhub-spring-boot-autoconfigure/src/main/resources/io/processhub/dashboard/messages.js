@@ -1,4 +1,4 @@
-import { discardMessage, retryMessage } from "./actions.js";
+import { discardMessage, retryMessage, retryOrDiscardAll } from "./actions.js";
 import { read } from "./api.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
@@ -24,14 +24,15 @@ const rows = (context, found) => table([
 export const messages = {
   title: () => "Messages",
 
-  load: async (hub, { state, after }, earlier, summary) => (await summary).messages && read(hub, "messages", { state, after, limit: PAGE_SIZE }),
+  load: async (hub, { state, search, after }, earlier, summary) => (await summary).messages && read(hub, "messages", { state, search, after, limit: PAGE_SIZE }),
 
   render: (context, page) => [
-    h("div", { class: "title" }, heading("Messages")),
+    h("div", { class: "title" }, heading("Messages"),
+      page?.messages[0]?.state === "DEAD" && h("div", { class: "buttons" }, retryOrDiscardAll(context, context.params.search?.trim()))),
     h("section", { id: "messages", class: "card", "aria-label": "Messages" },
       !context.summary.messages ? empty("Messages need a database. See processhub.durability.store.") : [
-        filterForm(context, (input, select) => select("state", "State", KINDS)),
-        page && (page.messages.length > 0 ? rows(context, page.messages) : empty("No messages are in this state.")),
+        filterForm(context, (input, select) => [select("state", "State", KINDS), input("search", "Search", "Receiver, method or error")]),
+        page && (page.messages.length > 0 ? rows(context, page.messages) : empty(context.params.search ? "No messages on this page match the search." : "No messages are in this state.")),
         pager(context, page, count(page?.messages.length ?? 0, "message")),
       ]),
   ],

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.processhub.ChildCallException;
+import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
@@ -65,6 +66,7 @@ class DashboardRepairTest {
             page.awaitCount("#messages tbody tr", 1);
             confirm(page, "Retry message " + retried);
             await().untilAsserted(() -> assertThat(wallet.balance().cents()).isEqualTo(2 * LARGE));
+            actOnFilteredLetters(page, hub);
 
             hub.stop("@entity/wallet/ada").join();
             page.open(shop.url(Shop.PAGE + "#/child?id=@entity/wallet/ada"));
@@ -81,6 +83,23 @@ class DashboardRepairTest {
             assertThat(page.problems())
                 .allMatch((problem) -> problem.matches(".*(40[09].*/replace-state|404.*/entity\\?).*"));
         }
+    }
+
+    private static void actOnFilteredLetters(BrowserPage page, ProcessHubTemplate hub) throws IOException {
+        Stream.of("lost-1", "lost-2", "other")
+            .forEach((id) -> hub.send(HubMessage.toChild(Wallet.class, id, Wallet::balance)));
+        page.awaitCount("#messages tbody tr", 3);
+        confirm(page, "Retry all dead letters");
+        page.awaitText("#toast", "Retried 3 dead letters");
+        await().until(() -> new JdbcTemplate(new Database().dataSource())
+            .queryForList("select id from PROCESSHUB_MESSAGE where status = 'DEAD'")
+            .size() == 3);
+        page.tabTo("search");
+        page.type("lost");
+        page.awaitCount("#messages tbody tr", 2);
+        inspect(page, "filtered-messages");
+        confirm(page, "Discard all dead letters that match lost");
+        page.awaitText("#toast", "Discarded 2 dead letters");
     }
 
     private static void findAndRepair(BrowserPage page) throws IOException {

@@ -37,9 +37,10 @@ public final class AuditTrail {
      * @param weight the weight, if any
      * @param tag the tag that selects children, if any
      * @param type the child type, if any
+     * @param search the words that select dead letters, if any
      */
     public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
-            @Nullable String weight, @Nullable String tag, @Nullable String type) {
+            @Nullable String weight, @Nullable String tag, @Nullable String type, @Nullable String search) {
 
         private Map<String, @Nullable Object> data() {
             Map<String, @Nullable Object> data = new LinkedHashMap<>();
@@ -50,6 +51,7 @@ public final class AuditTrail {
             data.put("weight", this.weight);
             data.put("tag", this.tag);
             data.put("type", this.type);
+            data.put("search", this.search);
             data.values().removeIf(Objects::isNull);
             return data;
         }

@@ -2,15 +2,21 @@ package io.processhub.internal.actuate;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.processhub.ProcessHubException;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
@@ -20,6 +26,10 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 
 /** Lists, retries and discards the stored messages of a hub for an operator. */
 public record MessageOperations(OperatedHub hub) {
+
+    private static final int BATCH = 100;
+
+    private static final int MAX_PER_REQUEST = 100_000;
 
     /**
      * Some messages, and the value of {@code after} for the next page if there is one.
@@ -57,7 +67,8 @@ public record MessageOperations(OperatedHub hub) {
             .findFirst()
             .orElseThrow(() -> Query.invalid("state", given, "pending, dead or compensated", ""));
         MessageStore.Page page = guarded(
-                () -> store().list(status, query.afterOrFirst().isEmpty() ? null : query.after(), query.pageSize()));
+                () -> store().list(status, query.afterOrFirst().isEmpty() ? null : query.after(), query.pageSize(),
+                        matching(query.search(), values)));
         return new Page(page.messages().stream().map((message) -> Row.of(message, values)).toList(), page.next());
     }
 
@@ -71,8 +82,7 @@ public record MessageOperations(OperatedHub hub) {
                                     ? "it is still pending; the hub retries it automatically"
                                     : "its onFailure message has been sent, and only one of the two may take effect"));
         }
-        commit("retry", message, List.of(new MessageChange.Consume(message),
-                new MessageChange.Send(message.as(StoredMessage.Status.PENDING, 0, null))));
+        commit("retry", message, revival(message));
         return Map.of("retrying", message.id());
     }
 
@@ -81,6 +91,71 @@ public record MessageOperations(OperatedHub hub) {
         StoredMessage message = require(id, slot);
         commit("discard", message, List.of(new MessageChange.Consume(message)));
         return Map.of("discarded", message.id());
+    }
+
+    private static List<MessageChange> revival(StoredMessage dead) {
+        return List.of(new MessageChange.Consume(dead),
+                new MessageChange.Send(dead.as(StoredMessage.Status.PENDING, 0, null)));
+    }
+
+    /**
+     * Matches the error as this operator sees it, because a search would otherwise reveal
+     * hidden values.
+     */
+    private static Predicate<StoredMessage> matching(@Nullable String search, SanitizedValues values) {
+        if (search == null) {
+            return (_) -> true;
+        }
+        List<String> words = List.of(search.strip().toLowerCase(Locale.ROOT).split("\\s+"));
+        return (message) -> {
+            Row row = Row.of(message, values);
+            String text = String.join(" ", row.receiver(), row.method(), Objects.toString(row.error(), ""))
+                .toLowerCase(Locale.ROOT);
+            return words.stream().allMatch(text::contains);
+        };
+    }
+
+    public Object retryAll(@Nullable String search, SanitizedValues values) {
+        return changeAll("retry", search, values, MessageOperations::revival);
+    }
+
+    public Object discardAll(@Nullable String search, SanitizedValues values) {
+        return changeAll("discard", search, values, (dead) -> List.of(new MessageChange.Consume(dead)));
+    }
+
+    private Object changeAll(String action, @Nullable String search, SanitizedValues values,
+            Function<StoredMessage, List<MessageChange>> change) {
+        if (search != null && search.isBlank()) {
+            throw Query.invalid("search", "blank",
+                    "some words, or no such parameter to " + action + " all dead letters", "");
+        }
+        this.hub.localHub()
+            .logRequest(action + " all dead letters" + ((search != null) ? " that match '" + search + "'" : ""));
+        // A retried message may fail and be listed again during this request.
+        Set<String> seen = new HashSet<>();
+        Predicate<StoredMessage> filter = matching(search, values).and((dead) -> !seen.contains(dead.id()));
+        return guarded(() -> {
+            long count = 0;
+            String after = null;
+            do {
+                MessageStore.Page page = store().list(StoredMessage.Status.DEAD, after, BATCH, filter);
+                page.messages().forEach((dead) -> seen.add(dead.id()));
+                count += commitEach(page.messages().stream().map(change).toList());
+                after = page.next();
+            }
+            while (after != null && seen.size() < MAX_PER_REQUEST);
+            return Map.of("count", count, "more", after != null);
+        });
+    }
+
+    /**
+     * Commit changes together, or singly if one of their messages no longer exists.
+     * Return how many took effect.
+     */
+    private long commitEach(List<List<MessageChange>> changes) {
+        MessageDelivery delivery = this.hub.localHub().messages();
+        return (changes.isEmpty() || delivery.commit(changes.stream().flatMap(List::stream).toList())) ? changes.size()
+                : changes.stream().filter(delivery::commit).count();
     }
 
     private StoredMessage require(@Nullable String id, @Nullable String slot) {

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 
 import io.micrometer.tracing.Span;
 import io.micrometer.tracing.Tracer;
@@ -148,6 +150,8 @@ class StoredDataEndpointClusterTest {
 
     @Test
     void deadLetterIsReportedAndRetriedOnce() {
+        double before = meter(this.showing, "attempts?tag=outcome:dead")
+                + meter(this.hiding, "attempts?tag=outcome:dead");
         AtomicBoolean broken = new AtomicBoolean(true);
         String id = hub().send(message("retried", (a) -> {
             a.add(5);
@@ -162,7 +166,7 @@ class StoredDataEndpointClusterTest {
             .doesNotContain("s3cret", argument);
         await().until(() -> meter(this.showing, "dead") == 1 && meter(this.hiding, "dead") == 1);
         assertThat(meter(this.showing, "attempts?tag=outcome:dead") + meter(this.hiding, "attempts?tag=outcome:dead"))
-            .isOne();
+            .isEqualTo(before + 1);
         assertThat(this.hiding.get("/health").body().findPath("messages").path("dead").asInt()).isOne();
 
         broken.set(false);
@@ -170,6 +174,36 @@ class StoredDataEndpointClusterTest {
         assertThat(post("retry-message", Map.of("id", id)).status()).isIn(404, 409);
         await().untilAsserted(() -> assertThat(account("durable", "retried").amounts()).containsExactly(5L));
         assertThat(audited("RETRY_MESSAGE", id)).hasSize(2);
+    }
+
+    @Test
+    void deadLettersAreRetriedAndDiscardedByFilter() {
+        AtomicBoolean broken = new AtomicBoolean(true);
+        AtomicInteger attempts = new AtomicInteger();
+        LongStream.range(0, 130).forEach((i) -> hub().send(message("bulk", (a) -> {
+            attempts.incrementAndGet();
+            a.add(i);
+            if (broken.get()) {
+                throw new IllegalStateException((i < 120) ? "outage" : "malformed");
+            }
+        })));
+        String list = HUB + "/messages?limit=1000&search=";
+        await().until(() -> this.showing.get(list + "bulk").list("messages").count() == 130);
+        assertThat(this.showing.get(HUB + "/messages?limit=20&search=MALFORMED").list("messages")).hasSize(10);
+        assertThat(this.hiding.get(list + "malformed").list("messages")).isEmpty();
+        assertThat(post("discard-dead-letters", Map.of("search", " ")).status()).isEqualTo(400);
+        assertThat(post("discard-dead-letters", Map.of("serach", "x")).status()).isEqualTo(400);
+
+        assertThat(post("retry-dead-letters", Map.of("search", "bulk")).body().path("count").asInt()).isEqualTo(130);
+        await().until(() -> this.showing.get(list + "bulk").list("messages").count() == 130);
+        assertThat(attempts).hasValue(260);
+
+        broken.set(false);
+        assertThat(post("retry-dead-letters", Map.of("search", "durable/bulk outage")).status()).isEqualTo(202);
+        assertThat(post("discard-dead-letters", Map.of("search", "bulk")).body().path("count").asInt()).isEqualTo(10);
+        await().untilAsserted(() -> assertThat(account("durable", "bulk").amounts())
+            .isEqualTo(LongStream.range(0, 120).boxed().toList()));
+        assertThat(this.showing.get(list + "bulk").list("messages")).isEmpty();
     }
 
     @Test
