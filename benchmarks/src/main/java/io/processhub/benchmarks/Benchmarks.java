@@ -8,6 +8,7 @@ import java.util.Map;
 
 import io.processhub.benchmarks.cluster.ClusterBenchmark;
 import io.processhub.benchmarks.cluster.Comparison;
+import io.processhub.benchmarks.cluster.EntityBenchmark;
 import io.processhub.benchmarks.cluster.SideBySide;
 import io.processhub.benchmarks.growth.GrowthBenchmark;
 import io.processhub.benchmarks.limits.LimitBenchmark;
@@ -25,14 +26,16 @@ public final class Benchmarks {
             new Kind("scale", Comparison.SCALE, Comparison::scale),
             new Kind("cluster", ClusterBenchmark.DEFAULTS, ClusterBenchmark::measure),
             new Kind("compare", SideBySide.DEFAULTS, SideBySide::measure),
+            new Kind("entities", EntityBenchmark.DEFAULTS, EntityBenchmark::measure),
+            new Kind("million", EntityBenchmark.MILLION, EntityBenchmark::measure),
             new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
             new Kind("growth", GrowthBenchmark.DEFAULTS, GrowthBenchmark::measure),
             new Kind("import", ImportBenchmark.DEFAULTS, ImportBenchmark::measure),
             new Kind("simulation", SimulationBenchmark.DEFAULTS, SimulationBenchmark::measure),
             new Kind("micro", MicroBenchmarks.DEFAULTS, MicroBenchmarks::measure));
 
-    /** The benchmarks that {@code all} omits, because they repeat {@code cluster}. */
-    private static final List<String> SELECTIONS = List.of("peers", "scale");
+    /** The benchmarks that {@code all} omits, because they repeat another one. */
+    private static final List<String> SELECTIONS = List.of("peers", "scale", "million");
 
     private Benchmarks() {
     }

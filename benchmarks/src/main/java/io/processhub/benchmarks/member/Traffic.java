@@ -1,7 +1,6 @@
 package io.processhub.benchmarks.member;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -38,10 +37,13 @@ public final class Traffic {
 
     /**
      * Register {@code traffic}, which returns the packets and database round trips so
-     * far, {@code repeat OPERATION COUNT} and {@code delay MILLIS}.
+     * far, {@code bytes}, {@code repeat OPERATION COUNT} and {@code delay MILLIS}.
      */
     public void offer(Console console) {
-        console.on("traffic", (_) -> packets() + " " + DatabaseLink.roundTrips())
+        console
+            .on("traffic",
+                    (_) -> written("normalFramesWritten", "priorityFramesWritten") + " " + DatabaseLink.roundTrips())
+            .on("bytes", (_) -> written("bytesWritten"))
             .on("delay", (words) -> DatabaseLink.delayBy(Duration.ofMillis(Long.parseLong(words.getFirst()))))
             .on("repeat", (words) -> repeat(words.getFirst(), Integer.parseInt(words.get(1))));
     }
@@ -63,19 +65,19 @@ public final class Traffic {
     }
 
     /**
-     * Return the number of packets that Hazelcast has written to its open connections.
+     * Return the sum of the given counters over Hazelcast's open connections.
      */
-    private long packets() {
-        long packets = 0;
+    private long written(String... counters) {
+        long sum = 0;
         for (ServerConnection connection : ((HazelcastInstanceProxy) this.hazelcast).getOriginal().node.getServer()
             .getConnections()) {
             DirectFieldAccessor pipeline = new DirectFieldAccessor(
                     ((TcpServerConnection) connection).getChannel().outboundPipeline());
-            for (String field : List.of("normalFramesWritten", "priorityFramesWritten")) {
-                packets += ((Counter) Objects.requireNonNull(pipeline.getPropertyValue(field))).get();
+            for (String field : counters) {
+                sum += ((Counter) Objects.requireNonNull(pipeline.getPropertyValue(field))).get();
             }
         }
-        return packets;
+        return sum;
     }
 
 }

@@ -3,6 +3,7 @@ package io.processhub.benchmarks.peers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,6 +12,8 @@ import com.typesafe.config.ConfigFactory;
 import io.processhub.benchmarks.member.Console;
 import io.processhub.benchmarks.member.Deposits;
 import io.processhub.benchmarks.member.Journal;
+import io.processhub.benchmarks.member.Population;
+import io.processhub.benchmarks.member.Wallet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.PostStop;
@@ -71,13 +74,14 @@ public final class PekkoDurableMember {
         Map<String, EntityTypeKey<Deposit>> types = Map.of(Deposits.ACTIVE,
                 register(sharding, Deposits.ACTIVE, defaults.withNoPassivationStrategy()), Deposits.PASSIVATING,
                 register(sharding, Deposits.PASSIVATING, defaults));
-        new Deposits((type,
+        BiFunction<String, String, Wallet> wallets = (type,
                 id) -> (cents) -> sharding.entityRefFor(types.get(type), id)
                     .<Balance>ask((replyTo) -> new Deposit(cents, replyTo), ASK_TIMEOUT)
                     .toCompletableFuture()
                     .join()
-                    .cents())
-            .offer(console);
+                    .cents();
+        new Deposits(wallets).offer(console);
+        new Population((id) -> wallets.apply(Deposits.ACTIVE, id).deposit(1)).offer(console);
         Cluster cluster = Cluster.get(Adapter.toClassic(system));
         console.on("id", (_) -> args[2])
             .on("members", (words) -> PekkoMember.awaitMembers(cluster, Integer.parseInt(words.getFirst())))
@@ -119,6 +123,7 @@ public final class PekkoDurableMember {
 
         WalletEntity(String type, String id) {
             super(PersistenceId.of(type, id));
+            Population.activated();
             this.passivating = type.equals(Deposits.PASSIVATING);
             if (this.passivating) {
                 JOURNAL.begun(type);

@@ -1,17 +1,21 @@
 package io.processhub.benchmarks.sql;
 
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
 
 import javax.sql.DataSource;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.HubProcess;
+import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.State;
 import io.processhub.benchmarks.member.Console;
+import io.processhub.benchmarks.member.Echo;
 import io.processhub.benchmarks.member.Journal;
 import io.processhub.benchmarks.member.MemberCommands;
+import io.processhub.benchmarks.member.Population;
 import io.processhub.benchmarks.member.Traffic;
 
 import org.springframework.beans.factory.annotation.Value;
@@ -19,6 +23,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -29,6 +34,13 @@ import org.springframework.transaction.support.TransactionTemplate;
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableTransactionManagement
 public class SqlMember {
+
+    private final AtomicLong quorumLosses = new AtomicLong();
+
+    @EventListener
+    void on(ProcessHubEvent.QuorumLost event) {
+        this.quorumLosses.incrementAndGet();
+    }
 
     @Bean
     DataSource database(@Value("${benchmark.database}") String url) {
@@ -59,7 +71,8 @@ public class SqlMember {
                 (id, options) -> hub.entity(Purse.class, id, options).deposit(),
                 (id) -> hub.entity(Purse.class, id).lastDepositAt())
             .offer(console);
-        console.serve(new Journal());
+        new Population((id) -> hub.entity(Purse.class, id).deposit()).offer(console);
+        console.on("quorum-losses", (_) -> context.getBean(SqlMember.class).quorumLosses.get()).serve(new Journal());
     }
 
     interface Purse {
@@ -72,10 +85,21 @@ public class SqlMember {
 
     }
 
+    /** An ordinary child that does nothing. */
+    @HubProcess(value = "resident", durable = false)
+    static class Resident implements Echo {
+
+        @Override
+        public String echo(String text) {
+            return text;
+        }
+
+    }
+
     record Funds(long cents) {
     }
 
-    @HubProcess(value = "purse", idleTimeout = "10m")
+    @HubProcess(value = "purse", idleTimeout = "2h")
     static class PurseEntity implements Purse {
 
         private final State<Funds> funds;
@@ -87,6 +111,7 @@ public class SqlMember {
         PurseEntity(State<Funds> funds, JdbcTemplate jdbc) {
             this.funds = funds;
             this.jdbc = jdbc;
+            Population.activated();
         }
 
         @Override
