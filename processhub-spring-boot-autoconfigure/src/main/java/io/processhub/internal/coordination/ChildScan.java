@@ -1,13 +1,16 @@
 package io.processhub.internal.coordination;
 
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Sweeps;
 import io.processhub.internal.quorum.Lease;
 import io.processhub.internal.registry.RegistryView;
 
@@ -30,6 +33,12 @@ final class ChildScan {
     private final BooleanSupplier moving;
 
     /**
+     * Whether an unfinished pass re-evaluates the placements, which its replacement must
+     * then do too.
+     */
+    private boolean invalidating;
+
+    /**
      * Create an instance.
      * @param moving returns whether any child is migrating away from this member
      */
@@ -45,8 +54,7 @@ final class ChildScan {
 
     /** Schedule reconciliation and re-evaluate the placement of all local children. */
     void scanAll() {
-        this.children.invalidateAllPlacements();
-        queueChildren();
+        queueChildren(true);
     }
 
     /**
@@ -55,37 +63,38 @@ final class ChildScan {
      * based on load: load changes constantly and must not cause migrations by itself.
      */
     void scanPeriodically() {
-        if (!this.strategies.usesLoad()) {
-            this.children.invalidateAllPlacements();
-        }
-        queueChildren();
+        queueChildren(!this.strategies.usesLoad());
     }
 
     /**
      * Queue the children for reconciliation. Children whose member has left go first,
      * because they may not be running anywhere. The others at most need to move.
      */
-    private void queueChildren() {
-        List<ChildKey> orphaned = new ArrayList<>();
-        List<ChildKey> foreign = new ArrayList<>();
-        this.view.forEach((row) -> {
+    private void queueChildren(boolean placements) {
+        this.invalidating |= placements;
+        Sweeps sweeps = this.member.sweeps();
+        sweeps.begin("local children", this.children.keys().iterator(),
+                this.invalidating ? this.children::reconsider : this.member.work()::soon,
+                () -> this.invalidating = false);
+        // Sort for a deterministic order.
+        SortedSet<ChildKey> orphaned = new TreeSet<>();
+        SortedSet<ChildKey> foreign = new TreeSet<>();
+        sweeps.begin("records", this.view.iterator(), (row) -> {
             if (isOrphaned(row)) {
                 orphaned.add(row.key());
             }
             else if (!this.children.has(row.key()) && needsReconciliation(row)) {
                 foreign.add(row.key());
             }
+        }, () -> {
+            this.member.work().soon(foreign);
+            this.member.work().first(List.copyOf(orphaned));
         });
-        // Sort for a deterministic order.
-        foreign.sort(null);
-        orphaned.sort(null);
-        this.children.queueAll();
-        this.member.work().soon(foreign);
         // Also queue the children that the voters reserve for this member, so that unused
         // reservations are released. One left over from an abandoned takeover would keep
         // another member from running the child, and the registry does not show it.
-        this.member.work().soon(this.lease.heldChildren());
-        this.member.work().first(orphaned);
+        sweeps.begin("grants", this.lease.heldChildren().iterator(), this.member.work()::soon, () -> {
+        });
     }
 
     /**
@@ -93,12 +102,15 @@ final class ChildScan {
      * child is still claimed by a member that has left.
      */
     boolean isSettled() {
-        if (this.children.mayAnyMove() || this.moving.getAsBoolean()) {
+        if (this.invalidating || this.children.mayAnyMove() || this.moving.getAsBoolean()) {
             return false;
         }
-        boolean[] orphaned = new boolean[1];
-        this.view.forEach((row) -> orphaned[0] |= isOrphaned(row));
-        return !orphaned[0];
+        for (Iterator<ChildRecord> rows = this.view.iterator(); rows.hasNext();) {
+            if (isOrphaned(rows.next())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Return whether the child is claimed by a member that is not in the hub. */

@@ -1,5 +1,6 @@
 package io.processhub.internal.coordination;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.registry.MembershipHandshake;
@@ -82,6 +84,14 @@ public final class HubCoordinator {
      * once, after the last input, so that the resulting work is batched.
      */
     public List<Effect> on(List<CoordinatorInput> signals, Instant now) {
+        return on(signals, now, Outbox.BATCH);
+    }
+
+    /**
+     * Process the inputs, and reconcile at most the given number of children. The actions
+     * include {@link Effect.ContinueWork} if more remain.
+     */
+    public List<Effect> on(List<CoordinatorInput> signals, Instant now, int limit) {
         this.member.setNow(now);
         if (!this.begun && signals.stream().anyMatch(CoordinatorInput.NodesChanged.class::isInstance)) {
             begin();
@@ -98,7 +108,7 @@ public final class HubCoordinator {
             this.member.runGuarded("Failed to request the initial registry copy",
                     this.parts.registry.firstSync()::requestIfDue);
             this.member.runGuarded("Failed to evaluate the quorum", this::evaluateQuorum);
-            this.member.runGuarded("Failed to reconcile children", this::reconcile);
+            this.member.runGuarded("Failed to reconcile children", () -> reconcile(limit));
         }
         return this.member.outbox().take(this.parts.registry.broadcaster()::publish);
     }
@@ -123,6 +133,16 @@ public final class HubCoordinator {
      */
     public boolean hasEnded() {
         return this.ended;
+    }
+
+    /** Return whether children are waiting to be checked. */
+    public boolean hasBacklog() {
+        return !this.member.work().isEmpty() || !this.member.sweeps().isEmpty();
+    }
+
+    /** Return the duration of the lease, or {@code null} if none is needed. */
+    public @Nullable Duration leaseDuration() {
+        return this.parts.quorum.voting().isRequired() ? this.settings.lease().duration() : null;
     }
 
     public Registry registry() {
@@ -384,12 +404,16 @@ public final class HubCoordinator {
         this.member.outbox().add(new Effect.Drained());
     }
 
-    private void reconcile() {
-        if (this.parts.reconciler.round()) {
-            this.member.outbox().add(new Effect.ContinueWork());
+    private void reconcile(int limit) {
+        if (limit > 0 || !hasBacklog()) {
+            this.member.sweeps().advance(limit);
+            this.parts.reconciler.round(limit);
         }
         this.parts.arrivals.flush();
         this.parts.quorum.flush();
+        if (hasBacklog()) {
+            this.member.outbox().add(new Effect.ContinueWork());
+        }
         if (isDrained()) {
             // Announce the departure only after stuck children have ended, because other
             // members would then start them a second time.

@@ -1,7 +1,9 @@
 package io.processhub.internal.coordination;
 
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -129,9 +131,8 @@ final class LocalChildren {
             .forEach((child) -> this.member.outbox().add(child.stop(false)));
     }
 
-    /** Queue all children for reconciliation. */
-    void queueAll() {
-        this.member.work().soon(this.children.keySet());
+    List<ChildKey> keys() {
+        return new ArrayList<>(this.children.keySet());
     }
 
     /**
@@ -148,11 +149,6 @@ final class LocalChildren {
     /** Check at a child's next reconciliation whether it belongs on another member. */
     void invalidatePlacement(ChildKey key) {
         this.mayMove.add(key);
-    }
-
-    /** Apply {@link #invalidatePlacement} to every child. */
-    void invalidateAllPlacements() {
-        this.mayMove.addAll(this.children.keySet());
     }
 
     /** Record that a child belongs on this member. */

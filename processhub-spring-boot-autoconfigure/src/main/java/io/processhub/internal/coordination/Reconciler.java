@@ -11,7 +11,6 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.LocalMember;
-import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumProtocol;
 import io.processhub.internal.registry.Registry;
@@ -94,14 +93,13 @@ final class Reconciler {
 
     /**
      * Reconcile at most one batch of queued children and send the resulting commands.
-     * @return whether more children are queued
      */
-    boolean round() {
+    void round(int limit) {
         if (this.member.rejoining().tryEnd(this.member.now())) {
             this.member.work().soon(this.postponed);
             this.postponed.clear();
         }
-        List<ChildKey> keys = this.member.work().take(Outbox.BATCH);
+        List<ChildKey> keys = this.member.work().take(limit);
         keys.forEach(this.starts::recordChanged);
         if (this.quorum.status().isMissing()) {
             keys.forEach(this::suspend);
@@ -118,7 +116,7 @@ final class Reconciler {
         }
         this.quarantine.flush();
         this.registry.calls().flush();
-        return !this.member.work().isEmpty();
+
     }
 
     /**

@@ -96,7 +96,7 @@ final class StalledChildren {
         Instant now = this.member.now();
         Map<ChildKey, Stall> current = new TreeMap<>();
         Map<ChildKey, StallStep> overdue = new TreeMap<>();
-        this.registry.view().forEach((row) -> {
+        this.member.sweeps().begin("stalls", this.registry.view().iterator(), (row) -> {
             StallStep step = step(row);
             if (step != null) {
                 Stall stall = this.stalls.getOrDefault(row.key(), new Stall(now));
@@ -105,7 +105,10 @@ final class StalledChildren {
                     overdue.put(row.key(), step);
                 }
             }
-        });
+        }, () -> checked(current, overdue));
+    }
+
+    private void checked(Map<ChildKey, Stall> current, Map<ChildKey, StallStep> overdue) {
         this.stalls = current;
         overdue.keySet().forEach(this.children::reconsider);
         this.member.work().soon(overdue.keySet());

@@ -53,6 +53,8 @@ final class HubLoop {
 
     private final Thread thread;
 
+    private final BatchLimit limit;
+
     private final LoopLag lag = new LoopLag(System.nanoTime());
 
     private volatile long awokeAt = System.nanoTime();
@@ -79,6 +81,7 @@ final class HubLoop {
         this.coordinator = coordinator;
         this.effects = effects;
         this.clock = clock;
+        this.limit = new BatchLimit(coordinator.leaseDuration());
         this.thread = Threads.platform("processhub-" + hubId).newThread(this::run);
     }
 
@@ -145,7 +148,12 @@ final class HubLoop {
         this.watchdogChecks.set(0);
         this.deciding = true;
         try {
-            this.effects.accept(this.coordinator.on(signals, this.clock.instant()));
+            // The responses to votes must not wait for the reconciliation of children.
+            boolean votes = LoopQueue.isVote(signals.getFirst());
+            this.effects.accept(this.coordinator.on(signals, this.clock.instant(), votes ? 0 : this.limit.get()));
+            if (!votes) {
+                this.limit.record(System.nanoTime() - this.awokeAt, this.coordinator.hasBacklog());
+            }
         }
         catch (RuntimeException | Error ex) {
             log.error("Failed to process {} inputs, starting with {}; the hub continues", signals.size(),
@@ -163,7 +171,8 @@ final class HubLoop {
         Instant now = this.clock.instant();
         Instant latest = now.plus(MAX_WAIT);
         Instant due = this.coordinator.nextTick().isBefore(latest) ? this.coordinator.nextTick() : latest;
-        List<CoordinatorInput> signals = this.queue.take(Math.max(0, Duration.between(now, due).toNanos()));
+        List<CoordinatorInput> signals = this.queue.take(Math.max(0, Duration.between(now, due).toNanos()),
+                2 * this.limit.get());
         long before = this.awokeAt;
         long awake = System.nanoTime();
         this.resuming = isOverdue(awake);

@@ -19,8 +19,6 @@ import io.processhub.internal.protocol.VotingMessage;
  */
 final class LoopQueue {
 
-    private static final int MAX_BATCH_SIZE = 10_000;
-
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition filled = this.lock.newCondition();
@@ -42,12 +40,15 @@ final class LoopQueue {
         }
     }
 
-    private static boolean isVote(CoordinatorInput signal) {
-        return signal instanceof CoordinatorInput.Received(Message message) && message instanceof VotingMessage;
+    static boolean isVote(CoordinatorInput signal) {
+        return signal instanceof CoordinatorInput.Received(Message message) && VotingMessage.isUrgent(message);
     }
 
-    /** Return the next batch, or an empty list if nothing arrives within the timeout. */
-    List<CoordinatorInput> take(long nanos) throws InterruptedException {
+    /**
+     * Return the next batch, or an empty list if nothing arrives within the timeout.
+     * @param limit the number of children after which a batch ends
+     */
+    List<CoordinatorInput> take(long nanos, int limit) throws InterruptedException {
         this.lock.lock();
         try {
             long left = nanos;
@@ -55,19 +56,35 @@ final class LoopQueue {
                 left = this.filled.awaitNanos(left);
             }
             this.votesBefore = !this.votes.isEmpty() && (!this.votesBefore || this.others.isEmpty());
-            return drain(this.votesBefore ? this.votes : this.others);
+            return this.votesBefore ? drain(this.votes, Integer.MAX_VALUE) : drain(this.others, limit);
         }
         finally {
             this.lock.unlock();
         }
     }
 
-    private static List<CoordinatorInput> drain(Deque<CoordinatorInput> from) {
-        List<CoordinatorInput> taken = new ArrayList<>(Math.min(from.size(), MAX_BATCH_SIZE));
-        while (taken.size() < MAX_BATCH_SIZE && !from.isEmpty()) {
+    private static List<CoordinatorInput> drain(Deque<CoordinatorInput> from, int limit) {
+        List<CoordinatorInput> taken = new ArrayList<>();
+        int children = 0;
+        while (children < limit && !from.isEmpty()) {
             taken.add(from.remove());
+            children += children(taken.getLast());
         }
         return taken;
+    }
+
+    private static int children(CoordinatorInput signal) {
+        return switch (signal) {
+            case CoordinatorInput.Tick _ -> 0;
+            case CoordinatorInput.Start start -> start.specs().size();
+            case CoordinatorInput.MapResponse response -> response.records().size();
+            case CoordinatorInput.Received(Message.Records rows) -> rows.records().size();
+            case CoordinatorInput.Received(Message.GossipRecords rows) -> rows.records().size();
+            case CoordinatorInput.Received(Message.StartChildren start) -> start.specs().size();
+            case CoordinatorInput.Received(Message.StartResponse response) -> response.started().size();
+            case CoordinatorInput.Received(VotingMessage.TableResponse table) -> table.grants().size();
+            default -> 1;
+        };
     }
 
 }

@@ -28,6 +28,8 @@ public final class LocalMember {
 
     private final WorkQueue work = new WorkQueue();
 
+    private final Sweeps sweeps = new Sweeps();
+
     private Instant now = Instant.EPOCH;
 
     private long sequence;
@@ -75,6 +77,10 @@ public final class LocalMember {
      */
     public WorkQueue work() {
         return this.work;
+    }
+
+    public Sweeps sweeps() {
+        return this.sweeps;
     }
 
     public Timers timers() {

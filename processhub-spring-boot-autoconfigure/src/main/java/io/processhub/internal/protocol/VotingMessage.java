@@ -16,6 +16,14 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface VotingMessage extends Message {
 
+    /**
+     * Return whether a message may overtake others, because leases depend on its prompt
+     * delivery.
+     */
+    static boolean isUrgent(Message message) {
+        return message instanceof VotingMessage && !(message instanceof TableResponse);
+    }
+
     private static <K, V> Map<K, V> copy(Map<K, V> map) {
         return map.isEmpty() ? Map.of() : Collections.unmodifiableMap(new LinkedHashMap<>(map));
     }
@@ -53,9 +61,16 @@ public sealed interface VotingMessage extends Message {
      * @param lease the voter's own lease duration, which may differ between members
      * during a rolling deployment. The voter reserves a silent member's children for this
      * long, plus a margin for clock drift.
+     * @param provisional whether the voter has recorded the request although it is still
+     * reading the grants of the others
      */
     record LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
-            VoterStatus status, Duration lease) implements VotingMessage {
+            VoterStatus status, Duration lease, boolean provisional) implements VotingMessage {
+
+        public LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
+                VoterStatus status, Duration lease) {
+            this(voter, sequence, confirmed, contested, status, lease, false);
+        }
 
         public LeaseResponse {
             contested = copy(contested);

@@ -64,6 +64,12 @@ final class ArbiterVoting extends Voting {
         return isEstablished() && isSafe();
     }
 
+    @Override
+    boolean mayVoteProvisionally() {
+        VoterSet present = voterSet();
+        return present != null && present.voters().size() > 1 && present.hasVoter(member().self()) && !isEstablished() && isSafe();
+    }
+
     private boolean isSafe() {
         return this.arbiterLease.isValid(term().ballot(), member().now());
     }
@@ -88,6 +94,10 @@ final class ArbiterVoting extends Voting {
             this.onFloorRaised.run();
         }
         follow(later);
+        if (later.voters().size() == 1) {
+            // The wait of a lone voter must cover its provisional votes.
+            this.admittedAt = member().now();
+        }
         Term admitted = later.admission(member().self());
         if (!this.established.equals(admitted)) {
             this.established = Term.NONE;

@@ -305,7 +305,8 @@ final class Arbitration implements VoterSetManager {
                 || LiveVoterSelector.voters(voterSet)
                     .keySet()
                     .stream()
-                    .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), timeout));
+                    .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), timeout)
+                            && !this.lease.isReading(voter) );
     }
 
     /**

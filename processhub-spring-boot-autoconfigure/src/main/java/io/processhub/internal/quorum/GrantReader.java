@@ -2,6 +2,7 @@ package io.processhub.internal.quorum;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -29,7 +30,11 @@ final class GrantReader {
 
     private long number;
 
-    private final Map<MemberId, Set<Integer>> partsRead = new HashMap<>();
+    /**
+     * The parts that have arrived. Those that a voter sent under another status do not
+     * complete each other.
+     */
+    private final Map<List<Object>, Set<Integer>> partsRead = new HashMap<>();
 
     /** How much each voter reported to know about past grants, by the voter's address. */
     private final Map<String, Knowledge> sources = new HashMap<>();
@@ -79,7 +84,9 @@ final class GrantReader {
         }
         this.table.merge(answer.grants(), this.member.now());
         this.table.raiseFloor(answer.floor());
-        Set<Integer> parts = this.partsRead.computeIfAbsent(answer.voter(), (voter) -> new HashSet<>());
+        Set<Integer> parts = this.partsRead.computeIfAbsent(
+                List.of(answer.voter(), answer.status().term(), answer.status().knowledge(), answer.parts()),
+                (_) -> new HashSet<>());
         parts.add(answer.part());
         if (parts.size() == answer.parts() && !this.term.get().isAfter(answer.status().term())) {
             this.sources.put(answer.voter().address(), answer.status().knowledge());

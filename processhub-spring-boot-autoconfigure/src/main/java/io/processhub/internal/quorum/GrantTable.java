@@ -295,7 +295,11 @@ public final class GrantTable {
      * is not certain which of those epochs were already granted.
      */
     void raiseFloor(long epoch) {
-        this.floor = Math.max(this.floor, epoch);
+        if (epoch > this.floor) {
+            this.floor = epoch;
+            // Every holder must list its children again, because some may now be invalid.
+            this.holders.values().forEach((holder) -> holder.version = -1);
+        }
     }
 
     /** Return the epoch at or below which nothing is confirmed or granted. */
@@ -310,6 +314,10 @@ public final class GrantTable {
             .mapToLong((entry) -> GrantOverlaps.lastEpoch(entry.getKey(), entry.getValue()))
             .max()
             .orElse(0);
+    }
+
+    int size() {
+        return this.entries.size();
     }
 
     /** Return the members that hold or have requested children. */

@@ -21,6 +21,7 @@ import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.protocol.WorkQueue;
 
 /**
  * Requests grants from the voters. A grant reserves a child exclusively for this member,
@@ -33,6 +34,12 @@ public final class Grants {
      * than a request's round trip, so that their retries do not collide.
      */
     private static final Duration RETRY_OFFSET = Duration.ofMillis(50);
+
+    /**
+     * The maximum number of grants that are requested at a time, because lease renewals
+     * queue behind them.
+     */
+    private static final int MAX_IN_FLIGHT = 1000;
 
     private final LocalMember member;
 
@@ -54,6 +61,9 @@ public final class Grants {
     private final Map<Long, GrantRound> open = new LinkedHashMap<>();
 
     private final Set<ChildKey> inFlight = new HashSet<>();
+
+    /** The children that are reconciled again when fewer grants are in flight. */
+    private final WorkQueue deferred = new WorkQueue();
 
     private final Map<ChildKey, Instant> notBefore = new HashMap<>();
 
@@ -121,7 +131,7 @@ public final class Grants {
         if (held > above) {
             return this.lease.covers(key) ? held : 0;
         }
-        if (mayRequest(key)) {
+        if (mayRequest(key) && hasRoomFor(key)) {
             request(key, preferred);
         }
         return 0;
@@ -170,7 +180,7 @@ public final class Grants {
                 && isFresh(done)) {
             return done.epoch();
         }
-        if (mayRequest(key)) {
+        if (mayRequest(key) && hasRoomFor(key)) {
             long epoch = Math.max(above, Math.max(floor(key, to), this.lease.epochOf(key)));
             this.handing.computeIfAbsent(to, (member) -> new LinkedHashMap<>()).put(key, epoch + 1);
             // From now on the voters may reserve the child for the other member, even if
@@ -187,6 +197,18 @@ public final class Grants {
     private long floor(ChildKey key, MemberId holder) {
         return Math.max(Math.max(this.floors.getOrDefault(key, 0L), this.table.overlaps().highestEpoch(key, holder)),
                 this.voting.floor());
+    }
+
+    private boolean hasRoomFor(ChildKey key) {
+        int requested = this.inFlight.size() + this.toRequest.size();
+        for (Map<ChildKey, Long> grants : this.handing.values()) {
+            requested += grants.size();
+        }
+        if (requested >= MAX_IN_FLIGHT) {
+            this.deferred.soon(key);
+            this.used.add(key);
+        }
+        return requested < MAX_IN_FLIGHT;
     }
 
     private boolean mayRequest(ChildKey key) {
@@ -230,6 +252,9 @@ public final class Grants {
         this.handing.forEach(this::send);
         this.toRequest.clear();
         this.handing.clear();
+        if (this.inFlight.size() <= MAX_IN_FLIGHT / 2) {
+            this.member.work().soon(this.deferred.take(MAX_IN_FLIGHT - this.inFlight.size()));
+        }
     }
 
     /**

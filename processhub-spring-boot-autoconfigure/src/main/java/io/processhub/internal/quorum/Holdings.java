@@ -1,8 +1,10 @@
 package io.processhub.internal.quorum;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 import io.processhub.ChildKey;
@@ -34,6 +36,14 @@ final class Holdings {
     /** Return the version, which increases with every change. */
     long version() {
         return this.version;
+    }
+
+    List<ChildKey> keys() {
+        return new ArrayList<>(this.holdings.keySet());
+    }
+
+    int size() {
+        return this.holdings.size();
     }
 
     /** Return the epoch under which a child is held, or 0 if it is not held. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +64,12 @@ public final class Lease {
         this.voting = voting;
     }
 
-    /** A lease request that was sent to all voters, and the votes received so far. */
+    /**
+     * A lease request that was sent to all voters, and the votes received so far. The
+     * confirmers are the voters whose votes are not provisional.
+     */
     private record Round(Instant sentAt, long version, Term term, Map<String, Duration> votes,
-            Map<ChildKey, Integer> contested) {
+            Map<ChildKey, Integer> contested, Set<MemberId> confirmers) {
     }
 
     /** Return whether all connected voters have voted under the given voter set. */
@@ -123,6 +127,12 @@ public final class Lease {
         return this.member.now().isBefore(this.until);
     }
 
+    /** Return whether a voter last responded that it is still reading the grants. */
+    boolean isReading(MemberId voter) {
+        Peer peer = this.peers.get(voter);
+        return peer != null && peer.provisional;
+    }
+
     /** Return when a voter last responded. */
     Instant lastResponse(MemberId voter) {
         Peer peer = this.peers.get(voter);
@@ -147,8 +157,8 @@ public final class Lease {
     }
 
     /** Return the children that the voters reserve for this member. */
-    public Set<ChildKey> heldChildren() {
-        return this.holdings.all().keySet();
+    public List<ChildKey> heldChildren() {
+        return this.holdings.keys();
     }
 
     /** Return whether the lease is valid and covers a child. */
@@ -233,7 +243,7 @@ public final class Lease {
         if (voterSet != null) {
             long sequence = this.member.nextSequence();
             this.rounds.put(sequence, new Round(this.member.now(), this.holdings.version(), voterSet.term(),
-                    new HashMap<>(), new HashMap<>()));
+                    new HashMap<>(), new HashMap<>(), new HashSet<>()));
             this.voting.voters().forEach((voter) -> send(voter, sequence, voterSet));
         }
     }
@@ -244,7 +254,7 @@ public final class Lease {
 
     private void send(Member voter, long sequence, VoterSet voterSet) {
         Peer peer = this.peers.computeIfAbsent(voter.id(), (id) -> new Peer());
-        long base = this.holdings.remembers(peer.version) ? peer.version : -1;
+        long base = peer.cursor.nextBase(this.holdings, sequence);
         Map<ChildKey, Long> changes = (base < 0) ? this.holdings.all() : this.holdings.since(base);
         boolean known = peer.term.equals(voterSet.term());
         this.member.send(voter.node(),
@@ -256,11 +266,17 @@ public final class Lease {
         Peer peer = this.peers.computeIfAbsent(answer.voter(), (id) -> new Peer());
         Round round = this.rounds.get(answer.sequence());
         lastResponse(peer, answer, round);
-        if (round == null || !answer.confirmed() || isLate(round) || !round.term().equals(this.voting.term())) {
+        if (round == null || !answer.confirmed() && !answer.provisional()) {
             return;
         }
-        peer.version = Math.max(peer.version, round.version());
-        peer.confirmedIn = round.term();
+        peer.cursor.confirm(round.version());
+        if (isLate(round) || !round.term().equals(this.voting.term())) {
+            return;
+        }
+        if (answer.confirmed()) {
+            peer.confirmedIn = round.term();
+            round.confirmers().add(answer.voter());
+        }
         round.votes().put(answer.voter().address(), answer.lease());
         answer.contested().keySet().forEach((key) -> round.contested().merge(key, 1, Integer::sum));
         count(round);
@@ -269,6 +285,7 @@ public final class Lease {
     private void lastResponse(Peer peer, VotingMessage.LeaseResponse answer, @Nullable Round round) {
         peer.respondedAt = this.member.now();
         peer.lease = answer.lease();
+        peer.provisional = answer.provisional();
         peer.term = answer.status().term();
         if (answer.status().knowledge() == VotingMessage.Knowledge.ALL) {
             peer.informedIn = peer.term;
@@ -276,18 +293,26 @@ public final class Lease {
         if (this.voting.adopt(answer.status().voterSet(), false)) {
             this.urgent = true;
         }
-        else if (!answer.confirmed() && round != null) {
-            boolean curable = peer.version >= 0 || peer.term.compareTo(round.term()) < 0;
+        else if (!answer.confirmed() && !answer.provisional() && round != null) {
+            boolean curable = round.term().isAfter(peer.term)
+                    || lacksBase(answer.status(), round) && peer.cursor.rewind(answer.sequence());
             this.urgent |= curable && !peer.repeated;
             peer.repeated |= curable;
-            peer.version = -1;
         }
+    }
+
+    /**
+     * Return whether neither the voter set nor the voter's standing explains a rejection.
+     */
+    private static boolean lacksBase(VotingMessage.VoterStatus status, Round round) {
+        return status.term().equals(round.term()) && (status.knowledge().compareTo(VotingMessage.Knowledge.OWN) >= 0
+                || !status.promised().isAfter(round.term()));
     }
 
     private void count(Round round) {
         VoterSet voterSet = this.voting.voterSet();
         int votes = (voterSet == null) ? 0 : voterSet.count(round.votes());
-        if (voterSet == null || votes < voterSet.quorum()) {
+        if (voterSet == null || votes < voterSet.quorum() || round.confirmers().isEmpty()) {
             return;
         }
 

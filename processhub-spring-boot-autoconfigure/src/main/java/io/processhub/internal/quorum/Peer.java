@@ -8,7 +8,10 @@ import io.processhub.internal.protocol.Term;
 /** What this member knows about a voter from its responses to lease requests. */
 final class Peer {
 
-    long version = -1;
+    final HoldingsCursor cursor = new HoldingsCursor();
+
+    /** Whether the voter's last response was a provisional vote. */
+    boolean provisional;
 
     Term term = Term.NONE;
 

@@ -36,7 +36,7 @@ public final class QuorumStatus {
 
     /**
      * Maximum number of lease durations for which children stay suspended, rather than
-     * being stopped, while all voters respond but too slowly to renew the lease.
+     * being stopped, while the voters respond but too slowly to renew the lease.
      */
     private static final int MAX_SUSPENSION = 5;
 
@@ -184,7 +184,21 @@ public final class QuorumStatus {
     private boolean isInGrace() {
         LeaseTimes lease = this.times;
         return this.member.now().isBefore(this.lease.until().plus(lease.grace()))
-                || this.member.now().isBefore(this.awakeSince.plus(lease.resumeGrace())) || isWaitingForAllVoters();
+                || this.member.now().isBefore(this.awakeSince.plus(lease.resumeGrace())) || isWaitingForAllVoters()
+                || isMajoritySlow();
+    }
+
+    /**
+     * Return whether enough voters respond for this side to continue, although too
+     * slowly, or before the arbiter has evicted the others. Restarting the children would
+     * only add to the load.
+     */
+    private boolean isMajoritySlow() {
+        VoterSet voterSet = this.voting.voterSet();
+        return voterSet != null && voterSet.quorum() > 1 && this.lease.until()
+                    .isAfter(this.member.now().minus(this.times.duration().multipliedBy(MAX_SUSPENSION)))
+                && this.lease.responsiveVoters()
+                    .size() >= (voterSet.isArbitrated() ? voterSet.voters().size() / 2 + 1 : voterSet.quorum());
     }
 
     /**

@@ -1,5 +1,8 @@
 package io.processhub.internal.quorum;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -13,6 +16,9 @@ import io.processhub.internal.protocol.VotingMessage;
 /** Votes on the lease and grant requests of all members, including this one. */
 final class Voter {
 
+    /** The longest pause between two copies of the table, in lease durations. */
+    private static final int MAX_TABLE_PAUSE = 30;
+
     private final LocalMember member;
 
     private final LeaseTimes times;
@@ -20,6 +26,11 @@ final class Voter {
     private final Voting voting;
 
     private final GrantTable table;
+
+    private final Map<MemberId, SentTable> sentTables = new HashMap<>();
+
+    private record SentTable(long number, VotingMessage.VoterStatus status, Instant at, Duration pause) {
+    }
 
     Voter(LocalMember member, LeaseTimes times, Voting voting, GrantTable table) {
         this.member = member;
@@ -31,15 +42,16 @@ final class Voter {
     void receive(VotingMessage.LeaseRequest request) {
         Voting voting = this.voting;
         voting.adopt(request.voterSet(), false);
-        if (this.table.isOld(request) || !voting.mayVote() && !voting.isBeyond(request.term())) {
+        boolean provisional = voting.mayVoteProvisionally();
+        if (this.table.isOld(request) || !voting.mayVote() && !provisional && !voting.isBeyond(request.term())) {
             return;
         }
-        boolean counts = voting.mayVote() && voting.term().equals(request.term());
+        boolean counts = (voting.mayVote() || provisional) && voting.term().equals(request.term());
         Map<ChildKey, Long> contested = counts ? this.table.renew(request, this.member.now()) : null;
         this.member.send(request.replyTo(),
-                new VotingMessage.LeaseResponse(this.member.self(), request.sequence(), contested != null,
-                        (contested == null) ? Map.of() : contested, voting.status(request.term()),
-                        this.times.duration()));
+                new VotingMessage.LeaseResponse(this.member.self(), request.sequence(),
+                        contested != null && !provisional, (contested == null) ? Map.of() : contested,
+                        voting.status(request.term()), this.times.duration(), contested != null && provisional));
     }
 
     void receive(VotingMessage.GrantRequest request) {
@@ -64,7 +76,31 @@ final class Voter {
         this.table.releaseAll(member);
     }
 
+    /**
+     * A reader repeats its request at every renewal until the table has arrived. A large
+     * table is sent again only after a pause that doubles.
+     */
+    private boolean maySendTable(VotingMessage.TableRequest request) {
+        Instant now = this.member.now();
+        VotingMessage.VoterStatus status = this.voting.status(Term.NONE);
+        this.sentTables.values()
+            .removeIf((sent) -> now.isAfter(sent.at().plus(this.times.duration().multipliedBy(MAX_TABLE_PAUSE))));
+        SentTable last = this.sentTables.get(request.reader());
+        Duration pause = this.times.duration();
+        if (last != null && last.number() == request.number() && last.status().equals(status)) {
+            if (now.isBefore(last.at().plus(last.pause()))) {
+                return false;
+            }
+            pause = last.pause().multipliedBy(2);
+        }
+        this.sentTables.put(request.reader(), new SentTable(request.number(), status, now, pause));
+        return true;
+    }
+
     void receive(VotingMessage.TableRequest request) {
+        if (this.table.size() > HoldingsCursor.MAX_REPEATED && !maySendTable(request)) {
+            return;
+        }
         List<List<VotingMessage.Grant>> parts = Outbox.chunks(this.table.all());
         for (int i = 0; i < Math.max(1, parts.size()); i++) {
             this.member.send(request.replyTo(),

@@ -131,6 +131,14 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
     abstract boolean mayVote();
 
     /**
+     * Return whether this member may renew leases together with a voter that knows all
+     * grants, although it does not know them itself.
+     */
+    boolean mayVoteProvisionally() {
+        return false;
+    }
+
+    /**
      * Return whether this member knows of a {@link Term} newer than that of a request.
      * This member must then send its status to the requester, or it would be excluded
      * from voting indefinitely.

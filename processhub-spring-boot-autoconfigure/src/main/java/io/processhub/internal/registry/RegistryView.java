@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,6 +57,14 @@ public final class RegistryView implements Hub.Registry {
     @Override
     public void forEach(Consumer<ChildRecord> consumer) {
         this.rows.values().forEach(consumer);
+    }
+
+    /**
+     * Return an iterator that tolerates changes. It may return a record that has just
+     * been replaced.
+     */
+    public Iterator<ChildRecord> iterator() {
+        return this.rows.values().iterator();
     }
 
     /** Store a record if it is newer than the current one, and return whether it was. */

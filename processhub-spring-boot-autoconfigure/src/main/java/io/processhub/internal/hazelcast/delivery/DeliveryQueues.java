@@ -59,7 +59,7 @@ record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
         List<Parcel> voting = new ArrayList<>();
         List<Parcel> rest = new ArrayList<>(parcels.size());
         for (Parcel parcel : parcels) {
-            ((parcel.message() instanceof VotingMessage) ? voting : rest).add(parcel);
+            (VotingMessage.isUrgent(parcel.message()) ? voting : rest).add(parcel);
         }
         this.votes.send(voting);
         this.others.send(rest);

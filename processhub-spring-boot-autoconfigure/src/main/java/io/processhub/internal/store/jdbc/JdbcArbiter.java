@@ -12,6 +12,9 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -25,6 +28,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +56,12 @@ public final class JdbcArbiter implements Arbiter {
 
     private final Duration limit;
 
+    /**
+     * Platform threads, because leases depend on the response, and virtual threads queue
+     * behind the children.
+     */
+    private final Executor threads;
+
     private final AtomicReference<@Nullable Connection> cachedConnection = new AtomicReference<>();
 
     private volatile @Nullable Dialect dialect;
@@ -66,12 +76,14 @@ public final class JdbcArbiter implements Arbiter {
         this.table = tables.arbiterTable();
         this.hubId = hubId;
         this.limit = limit;
+        this.threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
+                Threads.platform("processhub-arbiter-" + hubId));
     }
 
     @Override
     public CompletionStage<@Nullable ArbiterRecord> ask(Effect.CallArbiter question) {
         CompletableFuture<@Nullable ArbiterRecord> answer = new CompletableFuture<>();
-        Thread.ofVirtual().name("processhub-arbiter-" + this.hubId).start(() -> {
+        this.threads.execute(() -> {
             try {
                 answer.complete(executeWithTimeout(question));
             }
@@ -89,7 +101,7 @@ public final class JdbcArbiter implements Arbiter {
     private @Nullable ArbiterRecord executeWithTimeout(Effect.CallArbiter question) throws SQLException {
         AtomicReference<@Nullable Connection> used = new AtomicReference<>();
         CompletableFuture<@Nullable ArbiterRecord> answer = new CompletableFuture<>();
-        Thread.ofVirtual().name("processhub-ruling-" + this.hubId).start(() -> {
+        this.threads.execute(() -> {
             try {
                 answer.complete(decide(question, used));
             }

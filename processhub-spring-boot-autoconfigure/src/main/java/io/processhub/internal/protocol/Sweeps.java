@@ -1,0 +1,61 @@
+package io.processhub.internal.protocol;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Spreads passes over all children across iterations of the event loop, so that they do
+ * not delay the lease.
+ */
+public final class Sweeps {
+
+    /** Visiting a child is about this many times cheaper than reconciling it. */
+    private static final int VISITS_PER_RECONCILIATION = 20;
+
+    private static final int FIRST_VISITS = 1000;
+
+    private final Map<String, Sweep<?>> running = new LinkedHashMap<>();
+
+    private record Sweep<T>(Iterator<T> items, Consumer<T> visitor, Runnable end) {
+    }
+
+    /**
+     * Begin a pass, replacing an unfinished one with the same name. A short pass ends
+     * before this method returns.
+     * @param items must tolerate changes between iterations
+     */
+    public <T> void begin(String name, Iterator<T> items, Consumer<T> visitor, Runnable end) {
+        advance(name, new Sweep<>(items, visitor, end), FIRST_VISITS);
+    }
+
+    /**
+     * Continue each pass with about the effort of reconciling the given number of
+     * children.
+     */
+    public void advance(int limit) {
+        if (!isEmpty()) {
+            new LinkedHashMap<>(this.running)
+                .forEach((name, sweep) -> advance(name, sweep, limit * VISITS_PER_RECONCILIATION));
+        }
+    }
+
+    private <T> void advance(String name, Sweep<T> sweep, int visits) {
+        this.running.remove(name);
+        for (int i = 0; i < visits && sweep.items().hasNext(); i++) {
+            sweep.visitor().accept(sweep.items().next());
+        }
+        if (sweep.items().hasNext()) {
+            this.running.put(name, sweep);
+        }
+        else {
+            sweep.end().run();
+        }
+    }
+
+    public boolean isEmpty() {
+        return this.running.isEmpty();
+    }
+
+}
