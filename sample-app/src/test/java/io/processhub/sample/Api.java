@@ -61,6 +61,12 @@ record Api(String base) {
         return post("/monitors/import", "text/csv", body);
     }
 
+    Response postCsv(String body, Duration timeout) {
+        return send(request("/monitors/import").timeout(timeout)
+            .header("Content-Type", "text/csv")
+            .POST(BodyPublishers.ofString(body)));
+    }
+
     Response post(String path, String type, String body) {
         return post(path, type, body.getBytes(StandardCharsets.UTF_8));
     }

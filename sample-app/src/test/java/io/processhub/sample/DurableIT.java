@@ -2,6 +2,7 @@ package io.processhub.sample;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +18,8 @@ import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -24,7 +27,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Kills all members of a cluster at once and then starts new ones. */
+/** Tests durable monitors: importing many, and killing all members at once. */
 @Tag("long")
 class DurableIT {
 
@@ -83,6 +86,24 @@ class DurableIT {
         }
         finally {
             database.stop();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "1000,1s", "10000,1m" })
+    void freshMembersWithTheDefaultDatabaseStartEveryImportedMonitor(int count, String interval,
+            @TempDir Path directory) throws Exception {
+        try (Target target = new Target();
+                SampleCluster cluster = new SampleCluster("import", "--sample.directory=" + directory)) {
+            String file = IntStream.range(0, count)
+                .mapToObj((i) -> "site-" + i + "," + target.url("/" + i) + "," + interval)
+                .collect(Collectors.joining("\n", "id,url,interval\n", ""));
+            Api api = cluster.start(MEMBERS).getFirst().api();
+            long begin = System.nanoTime();
+            Api.Response response = api.postCsv(file, Duration.ofMinutes(10));
+            System.out.printf("The import of %d monitors took %d ms%n", count, (System.nanoTime() - begin) / 1_000_000);
+            assertThat(response.status()).as(response.detail()).isEqualTo(201);
+            await().until(() -> target.calls().children().size() == count);
         }
     }
 

@@ -1,10 +1,15 @@
 package io.processhub.internal.coordination;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -14,12 +19,34 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.StartResult;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Outbox;
 import org.jspecify.annotations.Nullable;
 
 /** A start request that has not completed, with the progress of each of its children. */
 final class PendingStart {
 
+    /** The maximum number of unacknowledged children. */
+    static final int WINDOW = 3 * Outbox.BATCH;
+
+    /**
+     * The window for durable children, each of which writes its record and loads its
+     * state.
+     */
+    static final int DURABLE_WINDOW = 250;
+
+    /**
+     * Limits how long children that hang while starting delay the rest of a bulk start.
+     */
+    private static final Duration MAX_PACE = Duration.ofSeconds(3);
+
     private final CoordinatorInput.Start call;
+
+    /** The number of specs that {@link #next()} has passed. */
+    private int passed;
+
+    private final Set<ChildKey> inFlight = new LinkedHashSet<>();
+
+    private Instant deadline = Instant.MIN;
 
     /** The children whose outcome is not final yet. */
     private final Map<ChildKey, ChildSpec> open = new LinkedHashMap<>();
@@ -42,6 +69,51 @@ final class PendingStart {
 
     CoordinatorInput.Start call() {
         return this.call;
+    }
+
+    private int window() {
+        return this.call.durable() ? DURABLE_WINDOW : WINDOW;
+    }
+
+    /** Return whether the children are sent in several parts. */
+    boolean isBulk() {
+        return this.call.specs().size() > window();
+    }
+
+    /** Return how long an owner may wait for a child to run before it responds. */
+    long paceMillis() {
+        return (isBulk() && this.call.durable()) ? Math.min(MAX_PACE.toMillis(), this.call.timeout().toMillis() / 2)
+                : 0;
+    }
+
+    /**
+     * Return the children to send now. Half of the window must be free, so that they
+     * share writes.
+     */
+    List<ChildSpec> next() {
+        List<ChildSpec> next = new ArrayList<>();
+        int room = (this.inFlight.size() <= window() / 2) ? window() - this.inFlight.size() : 0;
+        while (next.size() < room && this.passed < this.call.specs().size()) {
+            ChildSpec spec = this.call.specs().get(this.passed++);
+            if (this.open.containsKey(spec.key())) {
+                this.inFlight.add(spec.key());
+                next.add(spec);
+            }
+        }
+        return next;
+    }
+
+    /** Return the children that have been sent and not acknowledged. */
+    List<ChildSpec> inFlight() {
+        return this.inFlight.stream().map((key) -> Objects.requireNonNull(this.open.get(key))).toList();
+    }
+
+    Instant deadline() {
+        return this.deadline;
+    }
+
+    void restartTimeout(Instant now) {
+        this.deadline = now.plus(this.call.timeout());
     }
 
     boolean isComplete() {
@@ -89,6 +161,7 @@ final class PendingStart {
     boolean lacksReplicas(ChildKey key, List<Claim> claims) {
         if (!claims.isEmpty()) {
             this.started.put(key, claims);
+            this.inFlight.remove(key);
         }
         return claims.size() < this.owners.getOrDefault(key, List.of()).size();
     }
@@ -102,6 +175,7 @@ final class PendingStart {
     void fail(ChildError error) {
         if (awaited(error.key()) != null) {
             this.open.remove(error.key());
+            this.inFlight.remove(error.key());
             this.errors.add(error);
         }
     }

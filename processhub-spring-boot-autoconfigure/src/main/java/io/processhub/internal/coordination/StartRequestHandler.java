@@ -92,11 +92,23 @@ final class StartRequestHandler {
 
         private final Instant deadline;
 
+        /**
+         * Until when the response waits for the child to run, although the caller does
+         * not require that.
+         */
+        private final Instant pacedUntil;
+
         private final boolean awaitBuilt;
 
         private final boolean unlessStopped;
 
         private boolean confirmed;
+
+        /**
+         * The claim whose acknowledgment is being paced. The start has succeeded even if
+         * the child ends meanwhile.
+         */
+        private @Nullable Claim withheld;
 
         /** Whether the command that creates the record has been issued. */
         private boolean begun;
@@ -106,11 +118,12 @@ final class StartRequestHandler {
          */
         private @Nullable String unbuilt;
 
-        Order(Message.StartChildren from, ChildSpec spec, Instant deadline) {
+        Order(Message.StartChildren from, ChildSpec spec, Instant now) {
             this.replyTo = from.replyTo();
             this.request = from.request();
             this.spec = spec;
-            this.deadline = deadline;
+            this.deadline = now.plusSeconds(TIMEOUT_SECONDS);
+            this.pacedUntil = now.plusMillis(from.paceMillis());
             this.awaitBuilt = from.awaitBuilt();
             this.unlessStopped = from.unlessStopped();
         }
@@ -128,6 +141,10 @@ final class StartRequestHandler {
 
     /** Accept the children that this member owns, and forward the others. */
     void receive(Message.StartChildren message) {
+        if (message.paceMillis() > 0) {
+            this.member.later(Duration.ofMillis(message.paceMillis()),
+                    () -> message.specs().forEach((spec) -> up(spec.key())));
+        }
         if (this.strategies.trustsCaller() && isAdmitted(message.specs())) {
             message.specs().forEach((spec) -> accept(message, spec));
             return;
@@ -165,7 +182,7 @@ final class StartRequestHandler {
 
     private void accept(Message.StartChildren message, ChildSpec spec) {
         this.orders.computeIfAbsent(spec.key(), (key) -> new ArrayDeque<>(1))
-            .add(new Order(message, spec, this.member.now().plusSeconds(TIMEOUT_SECONDS)));
+            .add(new Order(message, spec, this.member.now()));
         this.member.work().soon(spec.key());
     }
 
@@ -236,7 +253,8 @@ final class StartRequestHandler {
     /** Return whether the response must wait until the local bean has been created. */
     private boolean isAwaited(Order order, ChildRecord row) {
         LocalChild child = this.children.get(row.key());
-        return order.awaitBuilt && row.claimOf(this.member.self()) != null && (child == null || !child.isUp());
+        return (order.awaitBuilt || this.member.now().isBefore(order.pacedUntil))
+                && row.claimOf(this.member.self()) != null && (child == null || !child.isUp());
     }
 
     /**
@@ -251,6 +269,13 @@ final class StartRequestHandler {
     }
 
     private boolean tryRespond(Order order, @Nullable ChildRecord row) {
+        if (order.withheld != null && (row == null || row.isRemoved() || row.isPaused())) {
+            this.member.outbox().started(order.replyTo, order.request, order.spec.key(), order.withheld);
+            return true;
+        }
+        if (!order.awaitBuilt && row != null && !row.isRemoved() && row.startId() == order.request) {
+            order.withheld = row.claimOf(this.member.self());
+        }
         if (order.unbuilt != null) {
             fail(order, new ChildError.Refused(order.spec.key(), "the bean could not be created: " + order.unbuilt));
             return true;

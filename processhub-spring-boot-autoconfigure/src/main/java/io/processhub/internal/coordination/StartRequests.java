@@ -73,10 +73,11 @@ final class StartRequests {
         }
         long request = call.request();
         this.pending.put(request, start);
+        start.restartTimeout(this.member.now());
         this.member.later(call.timeout(), () -> expire(request));
         this.strategies.refusals(start.unacknowledged())
             .forEach((key, reason) -> start.fail(new ChildError.Refused(key, reason)));
-        route(start, start.unacknowledged());
+        sendNext(start);
         if (this.strategies.copies() > 1) {
             this.member.later(call.timeout().dividedBy(2), () -> seekReplicas(request));
         }
@@ -131,6 +132,16 @@ final class StartRequests {
         return refused;
     }
 
+    /**
+     * Send more children as earlier ones complete, so that a bulk start cannot overload
+     * the owners or the database.
+     */
+    private void sendNext(PendingStart start) {
+        for (List<ChildSpec> next = start.next(); !next.isEmpty(); next = start.next()) {
+            route(start, next);
+        }
+    }
+
     private void route(PendingStart start, List<ChildSpec> specs) {
         Map<ChildKey, List<Member>> owners = specs.isEmpty() ? Map.of() : this.strategies.owners(specs);
         if (owners == null) {
@@ -155,7 +166,7 @@ final class StartRequests {
         String here = this.member.membership().self().node();
         for (List<ChildSpec> chunk : Outbox.chunks(specs)) {
             this.member.send(owner.node(), new Message.StartChildren(here, start.call().request(), chunk, 0,
-                    start.call().awaitBuilt(), start.call().unlessStopped()));
+                    start.call().awaitBuilt(), start.call().unlessStopped(), start.paceMillis()));
         }
     }
 
@@ -173,6 +184,10 @@ final class StartRequests {
             }
         });
         answer.errors().forEach(start::fail);
+        if (start.isBulk()) {
+            start.restartTimeout(this.member.now());
+            sendNext(start);
+        }
         completeIfDone(start);
     }
 
@@ -238,10 +253,11 @@ final class StartRequests {
      */
     void membersChanged() {
         for (PendingStart start : List.copyOf(this.pending.values())) {
-            route(start, start.unacknowledged().stream().filter((spec) -> {
+            route(start, start.inFlight().stream().filter((spec) -> {
                 Member asked = start.recipient(spec.key());
                 return asked == null || !this.member.membership().isPresent(asked.id());
             }).toList());
+            sendNext(start);
             expectReplicas(start, start.awaitingReplicas());
             completeIfDone(start);
         }
@@ -259,7 +275,11 @@ final class StartRequests {
 
     private void expire(long request) {
         PendingStart start = this.pending.get(request);
-        if (start != null) {
+        if (start != null && this.member.now().isBefore(start.deadline())) {
+            seekReplicas(request);
+            this.member.timers().at(start.deadline(), () -> expire(request));
+        }
+        else if (start != null) {
             start.awaitingReplicas().forEach((spec) -> this.awaitingReplicas.remove(spec.key(), start));
             start.expire();
             completeIfDone(start);

@@ -226,7 +226,8 @@ final class HubRun {
         this.locator = new ChildLocator(self.id(), this.coordinator, this.ownership, this.view, map, this.gate);
         this.operatorCommands = new OperatorCommandRouter(this.hubId, self.id(), this.coordinator::members, this.gate,
                 cluster, this::operate, this.executor);
-        this.requests = new Requests(this.hubId, this.gate, types, this.view, this.executor, this::post);
+        this.requests = new Requests(this.hubId, this.gate, types, this.store.durable() != null, this.view,
+                this.executor, this::post);
         this.entities = new Entities((key) -> threads().isAlive(key) || this.view.find(key).isPresent(),
                 (key) -> calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
                 this.locator::pollsFor, this.background, types, states);

@@ -58,6 +58,8 @@ final class Requests {
 
     private final ChildTypes types;
 
+    private final boolean durable;
+
     private final RegistryView view;
 
     private final Consumer<CoordinatorInput> loop;
@@ -72,13 +74,15 @@ final class Requests {
 
     /**
      * Create an instance without pending requests.
+     * @param durable whether the hub has a durable store
      * @param executor completes the futures, and so runs the callers' callbacks
      */
-    Requests(String hubId, RequestGate gate, ChildTypes types, RegistryView view, Executor executor,
+    Requests(String hubId, RequestGate gate, ChildTypes types, boolean durable, RegistryView view, Executor executor,
             Consumer<CoordinatorInput> loop) {
         this.hubId = hubId;
         this.gate = gate;
         this.types = types;
+        this.durable = durable;
         this.view = view;
         this.loop = loop;
         this.starts = new PendingFutures<>(executor);
@@ -147,7 +151,7 @@ final class Requests {
             StartOptions options) {
         var call = this.starts.begin();
         this.loop.accept(new CoordinatorInput.Start(call.number(), encoded, found, options.checkExisting(),
-                options.timeout(), options.awaitBuilt(), false));
+                options.timeout(), options.awaitBuilt(), false, isDurable(encoded)));
         CompletableFuture<StartResult> answer = options.logFailures() ? call.future().thenApply(this::logged)
                 : call.future();
         return (options.onFailure() == StartOptions.OnFailure.ROLLBACK)
@@ -160,8 +164,8 @@ final class Requests {
         List<ChildError> found = new ArrayList<>();
         List<ChildSpec> encoded = encode(specs, found);
         var call = this.starts.begin();
-        this.loop
-            .accept(new CoordinatorInput.Start(call.number(), encoded, found, false, TIMEOUT, false, unlessStopped));
+        this.loop.accept(new CoordinatorInput.Start(call.number(), encoded, found, false, TIMEOUT, false, unlessStopped,
+                isDurable(encoded)));
         return call.future();
     }
 
@@ -174,6 +178,10 @@ final class Requests {
         this.loop.accept(new CoordinatorInput.Start(call.number(), entities, List.of(), false, ACTIVATION_TIMEOUT,
                 false, false));
         return call.future();
+    }
+
+    private boolean isDurable(List<ChildSpec> specs) {
+        return this.durable && specs.stream().anyMatch((spec) -> this.types.isDurable(spec.type()));
     }
 
     private StartResult logged(StartResult result) {

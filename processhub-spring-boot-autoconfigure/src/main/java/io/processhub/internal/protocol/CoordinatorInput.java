@@ -62,9 +62,15 @@ public sealed interface CoordinatorInput {
      * @param timeout how long to wait for responses
      * @param awaitBuilt whether a start fails if the child's bean cannot be created
      * @param unlessStopped whether children that were stopped remain stopped
+     * @param durable whether starting the children involves a database
      */
     record Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting, Duration timeout,
-            boolean awaitBuilt, boolean unlessStopped) implements CoordinatorInput {
+            boolean awaitBuilt, boolean unlessStopped, boolean durable) implements CoordinatorInput {
+
+        public Start(long request, List<ChildSpec> specs, List<ChildError> errors, boolean checkExisting,
+                Duration timeout, boolean awaitBuilt, boolean unlessStopped) {
+            this(request, specs, errors, checkExisting, timeout, awaitBuilt, unlessStopped, false);
+        }
 
         public Start {
             specs = List.copyOf(specs);

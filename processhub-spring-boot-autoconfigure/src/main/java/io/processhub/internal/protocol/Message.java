@@ -66,9 +66,16 @@ public sealed interface Message
      * @param awaitBuilt whether to respond only after the creation of the beans has
      * succeeded or failed
      * @param unlessStopped whether children that were stopped remain stopped
+     * @param paceMillis how long the response may wait for a child to run, which paces a
+     * bulk start
      */
     record StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops, boolean awaitBuilt,
-            boolean unlessStopped) implements Message {
+            boolean unlessStopped, long paceMillis) implements Message {
+
+        public StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops, boolean awaitBuilt,
+                boolean unlessStopped) {
+            this(replyTo, request, specs, hops, awaitBuilt, unlessStopped, 0);
+        }
 
         public StartChildren {
             specs = List.copyOf(specs);
@@ -81,7 +88,7 @@ public sealed interface Message
         /** Return a copy of this request for forwarding some of its children. */
         public StartChildren passedOn(List<ChildSpec> some) {
             return new StartChildren(this.replyTo, this.request, some, this.hops + 1, this.awaitBuilt,
-                    this.unlessStopped);
+                    this.unlessStopped, this.paceMillis);
         }
     }
 

@@ -55,8 +55,8 @@ class RequestsTest {
                     new Member(SELF, "node-a", "a"), this.view, (kind) -> true, 0),
             false);
 
-    private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(), this.view, Runnable::run,
-            this.signals::add);
+    private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(), false, this.view,
+            Runnable::run, this.signals::add);
 
     @BeforeEach
     void open() {

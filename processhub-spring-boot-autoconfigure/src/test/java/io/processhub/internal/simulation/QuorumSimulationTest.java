@@ -70,7 +70,7 @@ class QuorumSimulationTest {
     @MethodSource
     @Tag("extended")
     void aClusterGrowsToSevenAndShrinksToOne(PartitionToleranceStrategy tolerance) {
-        play(SEEDS / 5, (seed) -> Chaos.growAndShrink(seed, tolerance));
+        play(SEEDS / 4, (seed) -> Chaos.growAndShrink(seed, tolerance));
     }
 
     static Stream<PartitionToleranceStrategy> aClusterGrowsToSevenAndShrinksToOne() {

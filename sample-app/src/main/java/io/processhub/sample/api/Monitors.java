@@ -1,9 +1,6 @@
 package io.processhub.sample.api;
 
-import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +10,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 import io.processhub.ChildCallException;
-import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -30,7 +26,6 @@ import io.processhub.sample.incident.Incidents;
 import io.processhub.sample.input.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Service;
 
 /** Starts, stops and looks up monitors anywhere in the cluster. */
@@ -43,19 +38,7 @@ final class Monitors {
      */
     private static final int MAX_WAIT_SECONDS = 60;
 
-    private static final int BATCH_SIZE = 5000;
-
-    /**
-     * Each durable monitor looks up its state in the database, which delays the next
-     * batch.
-     */
-    private static final int DURABLE_BATCH_SIZE = 250;
-
-    /**
-     * Timeout for a full batch. Smaller requests use the hub's shorter default, so they
-     * fail sooner if there is no quorum.
-     */
-    private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
+    private static final int MIN_STARTS_PER_SECOND = 10;
 
     private final ProcessHubTemplate hub;
 
@@ -63,11 +46,7 @@ final class Monitors {
 
     private final @Nullable Incidents incidents;
 
-    private final int batchSize;
-
-    Monitors(ProcessHubTemplate hub, MonitorResults results, @Nullable Incidents incidents,
-            @Value("${processhub.durability.store:none}") String store) {
-        this.batchSize = store.equalsIgnoreCase("none") ? BATCH_SIZE : DURABLE_BATCH_SIZE;
+    Monitors(ProcessHubTemplate hub, MonitorResults results, @Nullable Incidents incidents) {
         this.incidents = incidents;
         this.hub = hub;
         this.results = results;
@@ -75,21 +54,11 @@ final class Monitors {
 
     /**
      * Start the monitors that do not exist yet; the result lists existing ones as errors.
-     * Large requests are split into batches, because one huge call would delay all other
-     * work of the hub.
+     * The hub paces a large request, and times out only if it makes no progress.
      */
     StartResult start(List<ChildSpec> specs) {
-        Map<ChildKey, List<Claim>> started = new LinkedHashMap<>();
-        List<ChildError> errors = new ArrayList<>();
-        StartOptions few = StartOptions.defaults().checkExisting(false);
-        StartOptions options = (specs.size() < this.batchSize) ? few : few.timeout(BATCH_TIMEOUT);
-        for (int i = 0; i < specs.size(); i += this.batchSize) {
-            StartResult some = await(
-                    this.hub.startAll(specs.subList(i, Math.min(i + this.batchSize, specs.size())), options));
-            started.putAll(some.started());
-            errors.addAll(some.errors());
-        }
-        return new StartResult(started, errors, false);
+        return await(this.hub.startAll(specs, StartOptions.defaults().checkExisting(false)),
+                MAX_WAIT_SECONDS + specs.size() / MIN_STARTS_PER_SECOND);
     }
 
     void stop(String id) {
@@ -184,12 +153,16 @@ final class Monitors {
     }
 
     private static <T> T await(CompletableFuture<T> answer) {
+        return await(answer, MAX_WAIT_SECONDS);
+    }
+
+    private static <T> T await(CompletableFuture<T> answer, int seconds) {
         try {
-            return answer.get(MAX_WAIT_SECONDS, TimeUnit.SECONDS);
+            return answer.get(seconds, TimeUnit.SECONDS);
         }
         catch (TimeoutException ex) {
-            throw Problems.unavailable(
-                    "The hub did not respond within " + MAX_WAIT_SECONDS + " s. The operation may still complete.");
+            throw Problems
+                .unavailable("The hub did not respond within " + seconds + " s. The operation may still complete.");
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

@@ -1,0 +1,68 @@
+package io.processhub.internal.coordination;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.ChildError;
+import io.processhub.StartResult;
+import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.Effect;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests that a start of many durable children is paced by their completions. */
+class BulkStartTest {
+
+    private static final int CHILDREN = 6 * PendingStart.DURABLE_WINDOW;
+
+    private final CoordinatorHarness one = CoordinatorHarness.alone();
+
+    BulkStartTest() {
+        this.one.receive(new CoordinatorInput.Start(1, CoordinatorHarness.specs(CHILDREN), List.of(), false,
+                Duration.ofSeconds(10), false, false, true));
+    }
+
+    private List<Effect.StartChild> starting() {
+        this.one.deliverOwn();
+        this.one.deliverOwn();
+        this.one.completeMapCalls();
+        return this.one.take(Effect.StartChild.class);
+    }
+
+    private StartResult result() {
+        this.one.deliverOwn();
+        return this.one.take(Effect.CompleteStart.class).getFirst().result();
+    }
+
+    @Test
+    void furtherChildrenStartWhenEarlierOnesRunEvenBeyondTheTimeout() {
+        for (int part = 0; part < 6; part++) {
+            List<Effect.StartChild> starts = starting();
+            assertThat(starts).hasSize(PendingStart.DURABLE_WINDOW);
+            this.one.tickAfter(Duration.ofSeconds(2));
+            assertThat(starting()).isEmpty();
+            this.one.receive(starts.stream()
+                .map((start) -> new CoordinatorInput.ChildUp(start.spec().key(), start.claim().epoch(),
+                        start.claim().incarnation()))
+                .toArray(CoordinatorInput[]::new));
+        }
+        assertThat(result().started()).hasSize(CHILDREN);
+    }
+
+    @Test
+    void childrenThatHangOnlyDelayTheOthers() {
+        for (int part = 0; part < 6; part++) {
+            assertThat(starting()).hasSize(PendingStart.DURABLE_WINDOW);
+            this.one.tickAfter(Duration.ofSeconds(3));
+        }
+        assertThat(result().started()).hasSize(CHILDREN);
+    }
+
+    @Test
+    void requestWithoutProgressTimesOutAsAWhole() {
+        this.one.tickAfter(Duration.ofSeconds(10));
+        assertThat(result().errors()).hasSize(CHILDREN).hasOnlyElementsOfType(ChildError.TimedOut.class);
+    }
+
+}
