@@ -71,9 +71,9 @@ public class ChildCallException extends ProcessHubException {
         TIMED_OUT,
 
         /**
-         * The child cannot accept the call, which was not executed: a queue is full, no
-         * database connection is available, or the child is itself waiting for the caller
-         * (a deadlock).
+         * The child cannot accept the call, which was not executed: a queue or the memory
+         * budget is full, no database connection is available, or the child is itself
+         * waiting for the caller (a deadlock).
          */
         OVERLOADED
 

@@ -118,8 +118,8 @@ final class Architecture {
         table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "hub"));
         table.put("metrics", List.of("", "restart", "runtime", "store", "type", "state", "monitor", "mailbox", "entity",
                 "message", "hub", "schedule"));
-        table.put("actuate", List.of("", "restart", "runtime", "store", "protocol", "monitor", "mailbox", "entity",
-                "message", "query", "hub", "schedule", "metrics"));
+        table.put("actuate", List.of("", "restart", "runtime", "store", "state", "protocol", "monitor", "mailbox",
+                "entity", "message", "query", "hub", "schedule", "metrics"));
         table.replaceAll((_, used) -> used.contains("runtime") ? with(used, "logging") : used);
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));

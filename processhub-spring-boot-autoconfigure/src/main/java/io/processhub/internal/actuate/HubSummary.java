@@ -93,6 +93,8 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                     (problem) -> warnings.add(new Warning("Writes to the durable store are failing or slow", problem)));
         Optional.ofNullable(vitals.alarms().problem())
             .ifPresent((problem) -> warnings.add(new Warning("Alarms are failing or late", problem)));
+        Optional.ofNullable(hub.memory().problem())
+            .ifPresent((problem) -> warnings.add(new Warning("This member is short of memory", problem)));
         if (vitals.arbiterFailure() != null) {
             warnings.add(new Warning("The last request to the arbiter database failed", vitals.arbiterFailure()));
         }

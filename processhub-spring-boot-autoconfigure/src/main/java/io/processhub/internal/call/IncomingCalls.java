@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
+import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
@@ -126,9 +128,15 @@ public final class IncomingCalls {
         if (batch > 0 && EntityKeys.isEntity(key) && this.mailboxes.find(key, false) == null) {
             // The caller sends no further batch until this one is accepted or returned.
             this.activating.incrementAndGet();
-            this.activator.apply(key)
-                .whenComplete((_, _) -> deliver(caller, key, batch, round, calls, replies))
-                .whenComplete((_, _) -> this.activating.decrementAndGet());
+            this.activator.apply(key).whenComplete((_, failure) -> {
+                if (failure instanceof RejectedExecutionException) {
+                    calls.forEach((call) -> call.fail(ChildCallException.Reason.OVERLOADED,
+                            "The call was rejected and not executed. " + failure.getMessage()));
+                }
+                else {
+                    deliver(caller, key, batch, round, calls, replies);
+                }
+            }).whenComplete((_, _) -> this.activating.decrementAndGet());
         }
         else {
             deliver(caller, key, batch, round, calls, replies);

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -29,13 +28,13 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.logging.LogText;
 import io.processhub.internal.mailbox.CallResult;
-import io.processhub.internal.mailbox.Callee;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.LocalTask;
+import io.processhub.internal.mailbox.MailboxOwner;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.ReplyGate;
 import io.processhub.internal.monitor.ExecutionMonitor;
@@ -61,7 +60,7 @@ import org.slf4j.Logger;
  * ends. Each restart or migration creates a new incarnation. The methods that control an
  * incarnation may be called from any thread and do not block.
  */
-public final class Incarnation implements TimedChild {
+public final class Incarnation implements TimedChild, MailboxOwner {
 
     private static final Logger log = EscapingLogger.of(Incarnation.class);
 
@@ -95,11 +94,11 @@ public final class Incarnation implements TimedChild {
 
     private final ChildThread main;
 
-    private final AtomicBoolean begun = new AtomicBoolean();
+    private boolean begun;
 
     private final ExecutionState executionState;
 
-    private final MigrationPause freezing;
+    private @Nullable MigrationPause freezing;
 
     private volatile RoleNotifier roles;
 
@@ -133,12 +132,12 @@ public final class Incarnation implements TimedChild {
         this.main = new ChildThread(host.monitor(), key());
         String name = name();
         this.executionState = new ExecutionState(host.lease(), threads(name).newThread(() -> runMainThread(null)),
-                this::fenced);
+                this::restart);
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied, this::retire);
         this.context = new IncarnationContext(start, this.executionState, this.acting, this::onContextUsed);
         this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock(),
                 host.types().isPipelined(type()));
-        this.freezing = new MigrationPause(this, this.executionState, this.acting::state, host);
+
         this.roles = new RoleNotifier(key(), name, host.redundancy()::signals);
         this.roles.add(start.claim().role());
         this.mailbox = newMailbox();
@@ -149,7 +148,8 @@ public final class Incarnation implements TimedChild {
      * child's thread may be blocked and never notice. The child would then stay alive but
      * accept no calls, because the next call closes its mailbox.
      */
-    private void fenced() {
+    @Override
+    public void restart() {
         this.host.signals().accept(new CoordinatorInput.ChildFenced(key(), startEpoch(), number()));
     }
 
@@ -203,14 +203,41 @@ public final class Incarnation implements TimedChild {
     }
 
     private ChildMailbox newMailbox() {
-        return new ChildMailbox(this.main, threads(name() + "/call"), this.context::isActive, this::fenced,
-                new Callee.Operations(this.gate, (theirs) -> this.context.handover().merge(theirs),
-                        () -> this.host.deliveries().accept(key()), this::maintain),
-                this::returnCalls, (call) -> this.host.observer()
-                    .handle(this.host.hubId(), this.context.spec(), call.method(), call.context()));
+        return new ChildMailbox(this.main, this);
     }
 
-    private void maintain(IncomingCall call) {
+    @Override
+    public Thread newThread(Runnable call) {
+        return threads(name() + "/call").newThread(call);
+    }
+
+    @Override
+    public boolean isActive() {
+        return this.context.isActive();
+    }
+
+    @Override
+    public ChildObserver.@Nullable EndCallback observe(IncomingCall call) {
+        return this.host.observer().handle(this.host.hubId(), this.context.spec(), call.method(), call.context());
+    }
+
+    @Override
+    public ReplyGate gate() {
+        return this.gate;
+    }
+
+    @Override
+    public void merge(byte[] theirs) {
+        this.context.handover().merge(theirs);
+    }
+
+    @Override
+    public void deliver() {
+        this.host.deliveries().accept(key());
+    }
+
+    @Override
+    public void maintain(IncomingCall call) {
         new EntityMaintenance(this.host.checkpoints().settings(), this.host.types()).execute(call, state(),
                 this.acting.loader(), this::retire);
     }
@@ -238,7 +265,8 @@ public final class Incarnation implements TimedChild {
         this.executionState.complete();
     }
 
-    private void returnCalls(List<IncomingCall> unstarted) {
+    @Override
+    public void returnCalls(List<IncomingCall> unstarted) {
         List<IncomingCall> calls = new ArrayList<>();
         for (IncomingCall call : unstarted) {
             if (call.replies() instanceof LocalTask task) {
@@ -314,8 +342,14 @@ public final class Incarnation implements TimedChild {
         loaded.whenComplete((state, failure) -> begin());
     }
 
+    private synchronized boolean markBegun() {
+        boolean first = !this.begun;
+        this.begun = true;
+        return first;
+    }
+
     private void begin() {
-        if (this.begun.compareAndSet(false, true)) {
+        if (markBegun()) {
             try {
                 thread().start();
             }
@@ -369,7 +403,10 @@ public final class Incarnation implements TimedChild {
         this.offersState = true;
     }
 
-    public MigrationPause freezing() {
+    public synchronized MigrationPause freezing() {
+        if (this.freezing == null) {
+            this.freezing = new MigrationPause(this, this.executionState, this::state, this.host);
+        }
         return this.freezing;
     }
 
@@ -628,7 +665,7 @@ public final class Incarnation implements TimedChild {
         this.executionState.returned();
         ExitReason reason = reason(thrown);
         this.mailbox.end(grace);
-        if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !this.freezing.handOverOrResume()) {
+        if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !freezing().handOverOrResume()) {
             return reason;
         }
         this.lifecycleNotifier.resumed();

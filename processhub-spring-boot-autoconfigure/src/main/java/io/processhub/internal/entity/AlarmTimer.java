@@ -49,6 +49,11 @@ public final class AlarmTimer {
         this.clock = clock;
     }
 
+    boolean isDue(Instant time) {
+        Instant alarm = this.incarnation.state().alarm();
+        return alarm != null && !alarm.isAfter(time);
+    }
+
     String type() {
         return this.incarnation.type();
     }

@@ -2,17 +2,20 @@ package io.processhub.internal.entity;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.runtime.RecentFailure;
 import io.processhub.internal.state.EntitySettings;
+import io.processhub.internal.state.MemoryBudget;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Fires the alarms of a member's children, and passivates its idle and least recently
@@ -21,21 +24,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ChildTimers implements Runnable {
 
-    /**
-     * Each of this many active entities delays the next search for idle ones by one run.
-     */
-    private static final int ENTITIES_PER_RUN = 1000;
+    private static final Logger log = EscapingLogger.of(ChildTimers.class);
 
-    private static final int MAX_SKIPPED_RUNS = 9;
+    /** How often the alarms of all entities are visited. */
+    private static final Duration HORIZON = Duration.ofSeconds(30);
 
     private final EntitySettings settings;
 
     /** The failing alarms of children that are restarting. */
     private final Map<ChildKey, AlarmTimer.Backoff> backoffs = new ConcurrentHashMap<>();
 
-    private final Map<TimedChild, AlarmTimer> alarms = new ConcurrentHashMap<>();
+    private final Map<ChildKey, AlarmTimer> alarms = new ConcurrentHashMap<>();
 
-    private final Map<TimedChild, Passivation> entities = new ConcurrentHashMap<>();
+    /** The children whose alarms may be due before {@link #horizon}. */
+    private final Set<ChildKey> watched = ConcurrentHashMap.newKeySet();
+
+    private final ActiveEntities entities;
 
     private final AlarmTimer.Admission dispatcher;
 
@@ -45,13 +49,19 @@ public final class ChildTimers implements Runnable {
 
     private volatile AlarmStatus status = AlarmStatus.NONE;
 
-    private int skippedRuns;
+    private Instant horizon = Instant.MIN;
 
     public ChildTimers(EntitySettings settings) {
-        this(settings, new BackgroundWork(() -> false));
+        this(settings, new BackgroundWork(() -> false), new MemoryBudget(settings.maxMemory()));
     }
 
-    public ChildTimers(EntitySettings settings, BackgroundWork background) {
+    public ChildTimers(EntitySettings settings, BackgroundWork background, MemoryBudget memory) {
+        this.entities = new ActiveEntities(settings.maxActive(), memory, this::alarmOf);
+        // Large states can fill the heap between two runs.
+        CoalescingTasks<ActiveEntities> evictions = new CoalescingTasks<>("processhub-evict",
+                (active) -> active.evict(settings.clock().instant()),
+                (_, failure) -> log.debug("Failed to passivate entities; the timer will retry.", failure));
+        memory.onExcess(() -> evictions.request(this.entities));
         this.dispatcher = new AlarmTimer.Admission(background, settings.maxConcurrentAlarms());
         this.settings = settings;
     }
@@ -62,15 +72,23 @@ public final class ChildTimers implements Runnable {
         if (backoff != null) {
             timer.resume(backoff);
         }
-        this.alarms.put(incarnation, timer);
+        this.alarms.put(incarnation.key(), timer);
+        written(incarnation.key());
+    }
+
+    /** Record that a child may have changed its alarm. */
+    public void written(ChildKey key) {
+        if (this.alarms.containsKey(key)) {
+            this.watched.add(key);
+        }
     }
 
     public void addEntity(TimedChild incarnation, Passivation passivation) {
-        this.entities.put(incarnation, passivation);
+        this.entities.add(incarnation, passivation);
     }
 
     public @Nullable AlarmTimer alarmOf(TimedChild incarnation) {
-        return this.alarms.get(incarnation);
+        return this.alarms.get(incarnation.key());
     }
 
     public @Nullable Passivation passivationOf(TimedChild incarnation) {
@@ -78,12 +96,12 @@ public final class ChildTimers implements Runnable {
     }
 
     public void remove(TimedChild incarnation) {
-        AlarmTimer ended = this.alarms.get(incarnation);
+        AlarmTimer ended = this.alarms.get(incarnation.key());
         AlarmTimer.Backoff backoff = (ended != null && incarnation.state().isAbandoned()) ? ended.backoff() : null;
         if (backoff != null) {
             this.backoffs.put(incarnation.key(), backoff);
         }
-        this.alarms.remove(incarnation);
+        this.alarms.remove(incarnation.key());
         this.entities.remove(incarnation);
     }
 
@@ -104,54 +122,35 @@ public final class ChildTimers implements Runnable {
     public synchronized void run() {
         this.backoffs.values()
             .removeIf((backoff) -> backoff.notBefore().plusSeconds(60).isBefore(this.settings.clock().instant()));
-        if (this.alarms.isEmpty() && this.entities.isEmpty()) {
+        if (this.alarms.isEmpty() && this.entities.size() == 0 && this.watched.isEmpty()) {
             this.status = AlarmStatus.NONE;
             return;
         }
         Instant now = this.settings.clock().instant();
-        this.status = this.alarms.values()
-            .stream()
-            .map((alarm) -> alarm.tick(now))
-            .reduce(AlarmStatus.NONE, AlarmStatus::plus);
-        if (this.skippedRuns++ >= Math.min(this.entities.size() / ENTITIES_PER_RUN, MAX_SKIPPED_RUNS)
-                || this.entities.size() - ENTITIES_PER_RUN > this.settings.maxActive()) {
-            this.skippedRuns = 0;
-            passivate(now);
+        if (!now.isBefore(this.horizon)) {
+            this.horizon = now.plus(HORIZON);
+            this.watched.addAll(this.alarms.keySet());
         }
+        this.status = this.watched.stream().map((key) -> tick(key, now)).reduce(AlarmStatus.NONE, AlarmStatus::plus);
+        this.entities.run(now, this.status.failing() > 0);
     }
 
-    private void passivate(Instant now) {
-        int staying = 0;
-        for (Map.Entry<TimedChild, Passivation> entry : this.entities.entrySet()) {
-            Passivation entity = entry.getValue();
-            AlarmTimer alarm = alarmOf(entry.getKey());
-            if (!entity.isRequested() && !(entity.isIdle(now, alarm) && entity.request(now, alarm))) {
-                staying++;
-            }
+    private AlarmStatus tick(ChildKey key, Instant now) {
+        // Check again after the removal, because the alarm may be changing.
+        if (!isNear(key) && this.watched.remove(key) && isNear(key)) {
+            this.watched.add(key);
         }
-        if (staying > this.settings.maxActive()) {
-            evict(staying - this.settings.maxActive(), now);
-        }
+        AlarmTimer alarm = this.alarms.get(key);
+        return (alarm != null) ? alarm.tick(now) : AlarmStatus.NONE;
     }
 
-    private record Candidate(long idleNanos, Passivation entity, @Nullable AlarmTimer alarm) {
-    }
-
-    private void evict(int count, Instant now) {
-        // Sort a snapshot of the idle times, because concurrent calls could change them
-        // during the sort.
-        long nanos = System.nanoTime();
-        List<Candidate> candidates = new ArrayList<>();
-        this.entities.forEach((incarnation, entity) -> candidates
-            .add(new Candidate(nanos - entity.lastUsedNanos(), entity, alarmOf(incarnation))));
-        candidates.sort(Comparator.comparingLong(Candidate::idleNanos).reversed());
-        int left = count;
-        for (Candidate candidate : candidates) {
-            if (!candidate.entity().isRequested() && candidate.entity().request(now, candidate.alarm())
-                    && --left == 0) {
-                return;
-            }
-        }
+    /**
+     * A child that is not an entity can get an alarm without a write, when it is
+     * promoted.
+     */
+    private boolean isNear(ChildKey key) {
+        AlarmTimer alarm = this.alarms.get(key);
+        return alarm != null && (!EntityKeys.isEntity(key) || alarm.isDue(this.horizon));
     }
 
 }

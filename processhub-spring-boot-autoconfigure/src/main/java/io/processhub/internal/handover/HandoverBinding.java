@@ -96,7 +96,9 @@ public final class HandoverBinding extends AlarmBinding {
 
     private byte[] encode(Object value, boolean confirmed) {
         try {
-            return this.bean.write(value);
+            byte[] bytes = this.bean.write(value);
+            requireRoom(bytes);
+            return bytes;
         }
         catch (ChildStateException ex) {
             child().checkpoints().refused();

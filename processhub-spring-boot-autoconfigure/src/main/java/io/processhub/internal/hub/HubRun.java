@@ -3,9 +3,11 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.processhub.ChildKey;
@@ -207,7 +209,8 @@ final class HubRun {
         this.listener = listener;
         this.timer = new HubTimer(this.hubId);
         this.background = new BackgroundWork(execution.connectionsScarce());
-        this.childTimers = new ChildTimers(states.entities(), this.background);
+        Checkpoints checkpoints = new Checkpoints(states, listener::stateLost);
+        this.childTimers = new ChildTimers(states.entities(), this.background, checkpoints.memory());
         this.store = states.store();
         this.executor = Executors.newThreadPerTaskExecutor(Threads.virtual("processhub-" + this.hubId + "-answer"));
         // Use new request numbers, so that a response to a request from before the hub's
@@ -251,8 +254,11 @@ final class HubRun {
         // epochs and in the records of stopped children.
         MonotonicClock clock = new MonotonicClock(cluster.time());
         this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
-        Checkpoints checkpoints = new Checkpoints(states, listener::stateLost);
-        checkpoints.onWritten(this.notifications::written);
+
+        checkpoints.onWritten((key) -> {
+            this.notifications.written(key);
+            this.childTimers.written(key);
+        });
         ShutdownFlag leaving = new ShutdownFlag();
         this.threads = new ChildThreads(
                 new ChildHost(this.hubId, types, this.lease, checkpoints, incoming::returnCalls, guardedObserver,
@@ -325,7 +331,10 @@ final class HubRun {
     }
 
     private CompletionStage<?> activateForCaller(ChildKey key) {
-        return this.entityRequests.activateHere(key);
+        String rejection = this.threads.host().checkpoints().memory().rejectActivation();
+        return (rejection != null && this.locator.isResponsibleFor(key))
+                ? CompletableFuture.failedFuture(new RejectedExecutionException(rejection))
+                : this.entityRequests.activateHere(key);
     }
 
     EntityRequests entityRequests() {
@@ -386,6 +395,10 @@ final class HubRun {
         }
         this.timer.add("check the stored states", this.maintenance);
         this.timer.add("fire alarms and passivate entities", this.childTimers);
+        if (this.threads.host().types().names().stream().anyMatch(this.threads.host().types()::hasState)) {
+            this.timer.add("measure the state maps", new MapMeasurement(this.threads.host().checkpoints(),
+                    () -> isReady() && !this.cluster.isMerging()));
+        }
         this.timer.add("maintain the ranges", this.ranges);
         this.timer.add("convert the ranges", this.conversion);
         this.timer.add("report the active entities", this.entityRequests.directory().counts());

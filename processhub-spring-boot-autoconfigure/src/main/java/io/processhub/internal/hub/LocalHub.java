@@ -49,6 +49,7 @@ import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.CheckpointCounts;
+import io.processhub.internal.state.MemoryBudget;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.type.ChildTypes;
@@ -430,6 +431,10 @@ public final class LocalHub implements Hub {
      */
     public Optional<ChildRecord> placementOf(ChildKey key) {
         return Optional.ofNullable(this.run.locator().recordOf(key)).filter((row) -> !row.isRemoved());
+    }
+
+    public MemoryBudget memory() {
+        return this.run.threads().host().checkpoints().memory();
     }
 
     public StateReader states() {

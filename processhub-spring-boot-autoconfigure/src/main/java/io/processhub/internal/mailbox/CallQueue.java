@@ -1,8 +1,8 @@
 package io.processhub.internal.mailbox;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -21,7 +21,9 @@ final class CallQueue {
 
     private final ExecutionMonitor monitor;
 
-    private final Deque<Entry> entries = new ArrayDeque<>(1);
+    @SuppressWarnings("JdkObsolete") // It is smaller when empty, and shrinks again after
+                                     // a burst.
+    private final Deque<Entry> entries = new LinkedList<>();
 
     private long bytes;
 

@@ -1,21 +1,19 @@
 package io.processhub.internal.mailbox;
 
 import java.lang.reflect.Type;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -34,50 +32,29 @@ public final class Callee {
 
     private final ChildMethods methods;
 
-    private final Operations operations;
+    private final MailboxOwner owner;
 
-    private final BooleanSupplier stopped;
-
-    private final Runnable onPendingReply;
+    private final ChildMailbox mailbox;
 
     /** Calls whose methods returned a future that has not completed yet. */
-    private final Map<Object, IncomingCall> pendingReplies = new LinkedHashMap<>();
+    private Map<Object, IncomingCall> pendingReplies = Collections.emptyMap();
 
     /**
      * The pending replies whose futures have completed, so that a stop must not fail
      * them.
      */
-    private final Set<Object> completing = new HashSet<>(0);
+    private Set<Object> completing = Collections.emptySet();
 
-    /**
-     * Create an instance for the given bean.
-     * @param stopped whether the child has to stop, which distinguishes a stop from other
-     * interrupts
-     * @param onPendingReply called when a method has returned a future
-     */
-    Callee(Object bean, ChildMethods methods, Operations operations, BooleanSupplier stopped, Runnable onPendingReply) {
-        this.onPendingReply = onPendingReply;
+    Callee(Object bean, ChildMethods methods, MailboxOwner owner, ChildMailbox mailbox) {
         this.bean = bean;
         this.methods = methods;
-        this.operations = operations;
-        this.stopped = stopped;
-    }
-
-    /**
-     * The operations on the bean's state that calls need.
-     *
-     * @param gate delays each reply until the call's writes are confirmed
-     * @param merge merges a serialized state into the bean's state
-     * @param deliver makes the child execute its stored messages
-     * @param maintain executes and answers a request to repair or expire the entity
-     */
-    public record Operations(ReplyGate gate, Consumer<byte[]> merge, Runnable deliver,
-            Consumer<IncomingCall> maintain) {
+        this.owner = owner;
+        this.mailbox = mailbox;
     }
 
     /** Begin what a queued call will need, without blocking. */
     void prepare(IncomingCall call) {
-        this.operations.gate().prefetchKey(call, this.methods);
+        this.owner.gate().prefetchKey(call, this.methods);
     }
 
     /** Return whether the bean accepts concurrent calls. */
@@ -98,12 +75,12 @@ public final class Callee {
             return null;
         }
         if (call.method().equals(ChildMethods.MAINTAIN)) {
-            this.operations.maintain().accept(call);
+            this.owner.maintain(call);
             return null;
         }
         if (call.method().equals(ChildMethods.DELIVER)) {
-            this.operations.gate().touch();
-            this.operations.deliver().run();
+            this.owner.gate().touch();
+            this.owner.deliver();
             call.reply(new CallResult.Shared(null));
             return null;
         }
@@ -113,7 +90,7 @@ public final class Callee {
             call.fail(Reason.NOT_SUPPORTED, this.methods.missing(call.method()));
             return null;
         }
-        CallOutcome outcome = this.operations.gate().admit(call, this.methods, target);
+        CallOutcome outcome = this.owner.gate().admit(call, this.methods, target);
         if (outcome == null) {
             return null;
         }
@@ -134,7 +111,7 @@ public final class Callee {
                 unit.transaction().delete();
             }
             else if (call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
-                this.operations.merge().accept(theirs);
+                this.owner.merge(theirs);
             }
             stage = ReactiveReturnAdapter.future(reply, call.timeLeft());
             unit.flush();
@@ -173,13 +150,13 @@ public final class Callee {
 
     private @Nullable Throwable run(LocalTask task, IncomingCall call) {
         ChildKey key = call.key();
-        StateBinding child = this.operations.gate().child();
+        StateBinding child = this.owner.gate().child();
         UnitOfWork unit = child.begin(task.operation(), isConcurrent(), null);
         Throwable thrown = task.run(key, this.bean, unit);
         try {
             CompletionStage<?> stage = unit.continuation();
             if (thrown == null && unit.hasState() && stage != null) {
-                awaitReply(call, stage, new CallOutcome(unit, this.operations.gate(), task.operation(), null,
+                awaitReply(call, stage, new CallOutcome(unit, this.owner.gate(), task.operation(), null,
                         call.args().json(), false, false, null));
             }
             else if (thrown == null) {
@@ -216,7 +193,7 @@ public final class Callee {
             return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
                     "the transaction was rolled back: " + thrown.getMessage()));
         }
-        if (thrown instanceof InterruptedException && this.stopped.getAsBoolean()) {
+        if (thrown instanceof InterruptedException && this.mailbox.isClosed()) {
             return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
                     "the call was interrupted because the child was stopped"));
         }
@@ -228,7 +205,7 @@ public final class Callee {
         // call, so that the future does not retain the arguments.
         Object token = new Object();
         synchronized (this) {
-            this.pendingReplies.put(token, call);
+            this.pendingReplies = LazyCollections.with(this.pendingReplies, token, call);
         }
         CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
         stage.whenComplete((reply, failure) -> {
@@ -272,7 +249,7 @@ public final class Callee {
             }
         });
 
-        this.onPendingReply.run();
+        this.mailbox.monitor();
     }
 
     private void fulfil(Object token, CallOutcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
@@ -296,7 +273,11 @@ public final class Callee {
     }
 
     private synchronized boolean beginCompletion(Object token) {
-        return isPromised(token) && this.completing.add(token);
+        boolean first = isPromised(token) && !this.completing.contains(token);
+        if (first) {
+            this.completing = LazyCollections.with(this.completing, token);
+        }
+        return first;
     }
 
     private synchronized boolean isPromised(Object token) {
@@ -308,7 +289,7 @@ public final class Callee {
     }
 
     private synchronized @Nullable IncomingCall removePendingReply(Object token) {
-        this.completing.remove(token);
+        this.completing = LazyCollections.without(this.completing, token);
         return this.pendingReplies.remove(token);
     }
 

@@ -2,23 +2,20 @@ package io.processhub.internal.mailbox;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
+import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
@@ -49,27 +46,17 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private final ChildThread main;
 
-    private final ThreadFactory threads;
-
-    private final BooleanSupplier active;
-
-    private final Runnable restart;
-
-    private final Callee.Operations operations;
-
-    private final Consumer<List<IncomingCall>> returnedCalls;
-
-    private final Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver;
+    private final MailboxOwner owner;
 
     private final CallQueue waiting;
 
-    private final Map<Thread, ChildThread> running = new HashMap<>(2);
+    private Map<Thread, ChildThread> running = Collections.emptyMap();
 
     /**
      * The running calls that only wait for their commit, and so do not hold up the next
      * call.
      */
-    private final Set<Thread> committing = new HashSet<>(0);
+    private Set<Thread> committing = Collections.emptySet();
 
     private final CallStartLatch startLatch = new CallStartLatch();
 
@@ -87,22 +74,11 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     /**
      * Create the mailbox of an incarnation whose bean has not been created yet.
      * @param main the thread that creates and runs the bean
-     * @param threads creates the threads that execute calls
-     * @param active whether the incarnation is active; may block briefly
-     * @param restart restarts the incarnation; must not block
-     * @param returnedCalls receives calls that are not executed; must not block
-     * @param callObserver called when a call starts; returns a callback for its end
+     *
      */
-    public ChildMailbox(ChildThread main, ThreadFactory threads, BooleanSupplier active, Runnable restart,
-            Callee.Operations operations, Consumer<List<IncomingCall>> returnedCalls,
-            Function<IncomingCall, ChildObserver.@Nullable EndCallback> callObserver) {
+    public ChildMailbox(ChildThread main, MailboxOwner owner) {
         this.main = main;
-        this.callObserver = callObserver;
-        this.operations = operations;
-        this.threads = threads;
-        this.active = active;
-        this.restart = restart;
-        this.returnedCalls = returnedCalls;
+        this.owner = owner;
         this.waiting = new CallQueue(main.monitor());
         main.serve(this);
     }
@@ -156,7 +132,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         return this.waiting.offer(call);
     }
 
-    private synchronized void monitor() {
+    synchronized void monitor() {
         if (!this.monitored) {
             this.monitored = true;
             this.main.monitor().backlogs().add(this);
@@ -236,7 +212,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     /** Start executing calls on the given bean. */
     public synchronized void open(Object bean, ChildMethods methods) {
-        this.callee = new Callee(bean, methods, this.operations, this::isClosed, this::monitor);
+        this.callee = new Callee(bean, methods, this.owner, this);
         startQueuedCalls();
     }
 
@@ -261,7 +237,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     /** Let the next call begin while the current thread waits for its commit. */
     synchronized void beginCommitting() {
-        this.committing.add(Thread.currentThread());
+        this.committing = LazyCollections.with(this.committing, Thread.currentThread());
         startQueuedCalls();
     }
 
@@ -284,7 +260,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      */
     private void start(IncomingCall call, Callee opened, long reserved) {
         ChildThread identity = this.main.forCall(call, this);
-        Thread thread = this.threads.newThread(() -> {
+        Thread thread = this.owner.newThread(() -> {
             try {
                 identity.enter();
                 work(call, opened);
@@ -300,7 +276,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             this.waiting.count(-reserved);
             throw ex;
         }
-        this.running.put(thread, identity);
+        this.running = LazyCollections.with(this.running, thread, identity);
     }
 
     private void work(IncomingCall call, Callee opened) {
@@ -311,10 +287,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         catch (InterruptedException ex) {
             log.debug("The child was stopped before the call started.", ex);
         }
-        if (isClosed() || !this.active.getAsBoolean()) {
+        if (isClosed() || !this.owner.isActive()) {
             // Return the queued calls to their callers too, so that they do not overtake
             // this one.
-            this.returnedCalls.accept(drain(call));
+            this.owner.returnCalls(drain(call));
         }
         else if (!call.isExpired()) {
             execute(call, opened);
@@ -323,8 +299,8 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private void execute(IncomingCall call, Callee opened) {
         String operation = call.method().equals(ChildMethods.RECEIVE) ? "receive" : call.method();
-        try (ExecutionMonitor.Watch _ = this.main.monitor().watch(call.key(), operation, this.restart)) {
-            ChildObserver.EndCallback ending = this.callObserver.apply(call);
+        try (ExecutionMonitor.Watch _ = this.main.monitor().watch(call.key(), operation, this.owner::restart)) {
+            ChildObserver.EndCallback ending = this.owner.observe(call);
             Throwable thrown = opened.execute(call);
             if (ending != null) {
                 ending.end(thrown);
@@ -340,8 +316,8 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     }
 
     private synchronized void ended(Thread thread, long reserved) {
-        this.running.remove(thread);
-        this.committing.remove(thread);
+        this.running = LazyCollections.without(this.running, thread);
+        this.committing = LazyCollections.without(this.committing, thread);
         if (reserved > 0) {
             this.waiting.count(-reserved);
         }
@@ -405,7 +381,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     public void close() {
         List<IncomingCall> unbegun = drain(null);
         if (!unbegun.isEmpty()) {
-            this.returnedCalls.accept(unbegun);
+            this.owner.returnCalls(unbegun);
         }
     }
 

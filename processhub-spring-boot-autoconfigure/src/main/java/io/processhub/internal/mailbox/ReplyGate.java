@@ -115,6 +115,12 @@ public final class ReplyGate {
         StateBinding current = child();
         IdempotencyKey key = IdempotencyKey.read(call.context());
         MessageAttempt message = (call.replies() instanceof MessageAttempt attempt) ? attempt : null;
+        ChildState stored = current.state();
+        String rejection = (stored != null && target != null) ? stored.rejectCall(key != null) : null;
+        if (rejection != null) {
+            call.fail(Reason.OVERLOADED, "The call was rejected and not executed. " + rejection);
+            return null;
+        }
         Trigger trigger = (message != null) ? admit(current, message)
                 : (key != null) ? admit(current, key, call, methods) : null;
         if (trigger == null && (message != null || key != null)) {

@@ -171,6 +171,10 @@ public final class HubMeters implements MeterBinder {
         gauge("processhub.entities.active", LocalHub::activeEntities, "Entities that are active on this member")
             .tags(tags)
             .register(registry);
+        gauge("processhub.memory.pressure", (hub) -> hub.memory().pressure(),
+                "Use of the memory budget for entities and states; 1 means that it is full")
+            .tags(tags)
+            .register(registry);
         counter("processhub.registry.repairs", this.hub, (hub) -> hub.vitals().repairs(),
                 "Records that differed between this member's view and the registry map and were repaired")
             .tags(tags)

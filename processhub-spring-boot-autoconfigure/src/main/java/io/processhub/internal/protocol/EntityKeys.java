@@ -1,10 +1,13 @@
 package io.processhub.internal.protocol;
 
 import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
+import io.processhub.Placement;
 import io.processhub.RestartPolicy;
 
 /**
@@ -70,7 +73,8 @@ public final class EntityKeys {
 
     /** Return the spec that activates an entity. */
     public static ChildSpec spec(ChildKey key) {
-        return ChildSpec.of(key.value(), type(key), Json.NULL).restart(RESTART);
+        return new ChildSpec(key, type(key).intern(), Json.NULL, Set.of(), Map.of(), RESTART,
+                ChildSpec.DEFAULT_SHUTDOWN, Placement.ANYWHERE);
     }
 
 }

@@ -155,7 +155,8 @@ final class RangeInstance {
         post(true, () -> {
             try {
                 if (isEntitled() && this.environment.rules().mayRunInRange(entity)
-                        && !this.environment.threads().isAlive(entity)) {
+                        && !this.environment.threads().isAlive(entity)
+                        && this.host.checkpoints().memory().hasRoom(this.environment.threads().keysInRanges().size())) {
                     this.range.activate(entity, now());
                 }
             }

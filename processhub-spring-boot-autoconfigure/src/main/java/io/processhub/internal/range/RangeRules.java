@@ -54,7 +54,17 @@ public record RangeRules(MemberId self, RegistryView view, Supplier<List<Member>
                 : EntityKeys.isEntity(row.key()) && this.usesRanges.getAsBoolean();
         // Every member stops a child without a holder, because the oldest one may run an
         // earlier version.
-        return obsolete && !row.isRemoved() && (row.claimOf(this.self) != null || !isHeld(row));
+        return obsolete && !row.isRemoved() && (row.claimOf(this.self) != null || !isHeld(row))
+                && !leavesToSuccessor(row.key());
+    }
+
+    /**
+     * A leaving member could not activate the entities again. It stops only an entity
+     * that would block the move of its range.
+     */
+    private boolean leavesToSuccessor(ChildKey key) {
+        return this.members.get().stream().anyMatch((member) -> member.id().equals(this.self) && member.isLeaving())
+                && !(EntityKeys.isEntity(key) && holds(EntityRanges.of(key)));
     }
 
 }

@@ -87,7 +87,7 @@ public final class CheckpointWriter {
     private volatile @Nullable Throwable lastFailure;
 
     /** What has to be committed with {@link #newest}. */
-    private final List<Attachments> attached = new ArrayList<>(0);
+    private List<Attachments> attached = List.of();
 
     /**
      * A write with attachments whose outcome is unknown. It is repeated under the same
@@ -148,9 +148,17 @@ public final class CheckpointWriter {
     synchronized void opened(StateCopy entry) {
         if (this.newest == null && this.writtenVersion <= entry.version()) {
             this.lineage = entry.lineage();
-            this.written = entry.bytes();
+            setWritten(entry.bytes());
             this.writtenVersion = entry.version();
         }
+    }
+
+    /**
+     * The row of a {@code State} is never written again from memory, so it needs no
+     * second copy.
+     */
+    private void setWritten(byte @Nullable [] state) {
+        this.written = (this.store instanceof StateRow row && row.plain()) ? null : state;
     }
 
     /** Mark all further writes as the deletion of the entity. */
@@ -226,6 +234,7 @@ public final class CheckpointWriter {
     /** Commit other rows with the state that is queued next, under the same lock. */
     synchronized void attach(Attachments attachments) {
         if (!attachments.isEmpty()) {
+            this.attached = this.attached.isEmpty() ? new ArrayList<>(1) : this.attached;
             this.attached.add(attachments);
         }
     }
@@ -240,7 +249,7 @@ public final class CheckpointWriter {
 
     /** Record that the application's transaction has committed a write. */
     synchronized void committed(long reserved, byte[] state) {
-        this.written = state;
+        setWritten(state);
         this.writtenVersion = reserved;
         this.checkpoints.taken();
         this.checkpoints.written(this.claim.key());
@@ -433,7 +442,7 @@ public final class CheckpointWriter {
             else {
                 attempt = new Attempt(++this.version, Objects.requireNonNull(this.newest),
                         Attachments.combine(this.attached), hasUnconfirmed() ? this.sequence : 0);
-                this.attached.clear();
+                this.attached = List.of();
                 this.inDoubt = attempt.attachments().isEmpty() ? null : attempt;
             }
         }
@@ -475,7 +484,7 @@ public final class CheckpointWriter {
         }
         if (stamp.epoch() == this.claim.epoch() && stamp.version() == attempt) {
             this.inDoubt = null;
-            this.written = state;
+            setWritten(state);
             this.writtenVersion = attempt;
             this.confirmed = Math.max(this.confirmed, confirms);
             this.newest = (this.newest == state) ? null : this.newest;

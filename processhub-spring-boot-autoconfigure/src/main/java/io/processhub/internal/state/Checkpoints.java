@@ -42,6 +42,8 @@ public final class Checkpoints {
 
     private final StateCodec bytes;
 
+    private final MemoryBudget memory;
+
     private final LogRateLimiter loadWarnings = new LogRateLimiter();
 
     private final LastErrors lastErrors = new LastErrors();
@@ -78,6 +80,7 @@ public final class Checkpoints {
 
     public Checkpoints(StateSettings settings, Consumer<StateLostEvent> losses) {
         this.losses = losses;
+        this.memory = new MemoryBudget(settings.entities().maxMemory());
         this.settings = settings;
         this.bytes = new StateCodec(settings.serializer(), settings.maxStateSize());
     }
@@ -98,6 +101,10 @@ public final class Checkpoints {
     public void recordError(ChildKey key, String error) {
         this.lastErrors.record(Objects.requireNonNull(store().database()), key,
                 entities().clock().instant() + " " + error);
+    }
+
+    public MemoryBudget memory() {
+        return this.memory;
     }
 
     public HubStores store() {

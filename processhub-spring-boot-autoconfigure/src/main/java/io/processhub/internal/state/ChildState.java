@@ -13,8 +13,10 @@ import io.processhub.ChildStateException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.HubStores;
+import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StateRow;
@@ -53,7 +55,8 @@ public final class ChildState {
 
     private final @Nullable StateRow row;
 
-    private final KeyAdmission keys = new KeyAdmission(this);
+    /** Created for the first call with an idempotency key. */
+    private @Nullable KeyAdmission keys;
 
     private final AtomicBoolean abandoned = new AtomicBoolean();
 
@@ -62,6 +65,12 @@ public final class ChildState {
     private volatile boolean superseded;
 
     private volatile long flushedKeys;
+
+    /**
+     * The size of the journal as the {@link MemoryBudget} knows it, or -1 once the
+     * instance has ended.
+     */
+    private volatile long size;
 
     /**
      * Whether the instance may change its state. Only the first two values can be undone.
@@ -99,6 +108,47 @@ public final class ChildState {
         this.row = (database != null && database.isInstalled() && this.store instanceof StateRow own) ? own : null;
         this.journal = new StateJournal(forRepair ? StateEnvelope.salvage(stored).encode() : stored,
                 (database != null && this.row != null) ? database.keyRetention() : null);
+        this.size = this.journal.size();
+        checkpoints.memory().resize(0, footprint());
+    }
+
+    /**
+     * Return the bytes that the passivation of an entity frees. A state in a row is held
+     * once, and any other also by its writer or bean.
+     */
+    public long footprint() {
+        return (this.size < 0 || !EntityKeys.isEntity(key())) ? 0
+                : MemoryBudget.ENTITY_BYTES + this.size * ((this.store instanceof StateRow own && own.plain()) ? 1 : 3);
+    }
+
+    private boolean isInMap() {
+        return !(this.store instanceof StateRow);
+    }
+
+    private void resize(long next) {
+        if (this.size >= 0 && next != this.size) {
+            long before = footprint();
+            if (isInMap() && next >= 0) {
+                this.checkpoints.memory()
+                    .addToMaps(next - this.size + ((this.size == 0) ? ReplicatedStateStore.ENTRY_BYTES : 0));
+            }
+            this.size = next;
+            this.checkpoints.memory().resize(before, footprint());
+        }
+    }
+
+    /**
+     * Return why there is no memory for what a call is likely to store, or {@code null}
+     * if there is.
+     */
+    public @Nullable String rejectCall(boolean keyed) {
+        boolean isNew = this.size == 0 && EntityKeys.isEntity(key());
+        return (isInMap() && (isNew || keyed)) ? this.checkpoints.memory().rejectInMaps(isNew) : null;
+    }
+
+    /** Return why there is no memory for a new value, or {@code null} if there is. */
+    public @Nullable String rejectValue(byte[] value) {
+        return (isInMap() && value.length > this.size) ? this.checkpoints.memory().rejectInMaps(false) : null;
     }
 
     public ChildKey key() {
@@ -111,7 +161,17 @@ public final class ChildState {
     }
 
     public KeyAdmission keys() {
-        return this.keys;
+        synchronized (this.writer) {
+            KeyAdmission admission = Objects.requireNonNullElseGet(this.keys, () -> new KeyAdmission(this));
+            this.keys = admission;
+            return admission;
+        }
+    }
+
+    private void keysStored(long count) {
+        if (count > 0) {
+            keys().stored(count);
+        }
     }
 
     public CheckpointWriter writer() {
@@ -137,6 +197,7 @@ public final class ChildState {
         synchronized (this.writer) {
             byte[] bytes = change.apply(this.journal);
             if (bytes != null) {
+                resize(this.journal.size());
                 this.writer.attach(this.journal.takeAttachments());
                 this.writer.put(bytes);
             }
@@ -197,6 +258,7 @@ public final class ChildState {
             if (bytes == null) {
                 return false;
             }
+            resize(this.journal.size());
             this.writer.attach(this.journal.takeAttachments());
             this.flushedKeys = this.journal.keyCount();
             return this.writer.putForConfirmation(bytes, inline);
@@ -239,7 +301,7 @@ public final class ChildState {
                         "the write was not confirmed, so it may or may not be stored: " + problem, null);
             }
         }
-        this.keys.stored(keyCount);
+        keysStored(keyCount);
     }
 
     /**
@@ -272,7 +334,8 @@ public final class ChildState {
                     own.committed(write);
                     synchronized (this.writer) {
                         this.journal.applyWritten(changes);
-                        this.keys.stored(this.journal.keyCount());
+                        resize(this.journal.size());
+                        keysStored(this.journal.keyCount());
                         this.writer.committed(write.entry().version(), content.bytes());
                         setAccess(changes.deleted() ? Access.CLOSED : this.access);
                     }
@@ -345,6 +408,7 @@ public final class ChildState {
             // The next instance must not start from an unconfirmed change.
             abandon("the child ended before the store responded");
         }
+        change((_) -> resize(-1));
         // Clear the interrupt so that it does not disturb the remaining cleanup.
         Thread.interrupted();
         this.checkpoints.retain(this.writer);

@@ -10,15 +10,20 @@ import java.time.InstantSource;
  * @param maxActive the number of active entities above which a member passivates some
  * @param saveTimeout how long a confirmed write, or loading an entity, may take
  * @param maxConcurrentAlarms how many alarms a member runs at once
+ * @param maxMemory the {@link MemoryBudget} in bytes
  */
-public record EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout, int maxConcurrentAlarms) {
+public record EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout, int maxConcurrentAlarms,
+        long maxMemory) {
 
     public static final EntitySettings DEFAULT = new EntitySettings(InstantSource.system(), 10_000,
-            Duration.ofSeconds(5), 8);
+            Duration.ofSeconds(5), 8, Runtime.getRuntime().maxMemory() / 2);
 
     public EntitySettings {
         if (maxActive < 1) {
             throw new IllegalArgumentException("max-active-entities: " + maxActive + " (expected: 1 or more)");
+        }
+        if (maxMemory < 1 << 20) {
+            throw new IllegalArgumentException("max-state-memory: " + maxMemory + "B (expected: 1MB or more)");
         }
         if (maxConcurrentAlarms < 1) {
             throw new IllegalArgumentException(
@@ -31,7 +36,7 @@ public record EntitySettings(InstantSource clock, int maxActive, Duration saveTi
     }
 
     public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
-        this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms());
+        this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms(), DEFAULT.maxMemory());
     }
 
     /**

@@ -2,11 +2,13 @@ package io.processhub.internal.state;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
+import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +28,7 @@ final class Receipts {
     /** How long the table retains a key, or {@code null} if there is no table. */
     private final @Nullable Duration retention;
 
-    private Map<UUID, Receipt> unwritten = new HashMap<>(0);
+    private Map<UUID, Receipt> unwritten = Collections.emptyMap();
 
     /** How many keys have entered the envelope. */
     private long added;
@@ -68,13 +70,14 @@ final class Receipts {
 
     private void write(UUID key, Receipt identified, Receipt row) {
         if (hasTable()) {
-            this.unwritten.put(Objects.requireNonNullElse(identified.identity(), key), row);
+            this.unwritten = LazyCollections.with(this.unwritten,
+                    Objects.requireNonNullElse(identified.identity(), key), row);
         }
     }
 
     Map<UUID, Receipt> takeUnwritten() {
         Map<UUID, Receipt> taken = this.unwritten;
-        this.unwritten = new HashMap<>(0);
+        this.unwritten = Collections.emptyMap();
         return taken;
     }
 

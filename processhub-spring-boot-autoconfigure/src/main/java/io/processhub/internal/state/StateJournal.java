@@ -3,8 +3,7 @@ package io.processhub.internal.state;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +11,7 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
+import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StateEnvelope;
@@ -35,13 +35,13 @@ public final class StateJournal {
     private final StateEnvelope envelope;
 
     /** The idempotency keys of the calls that are executing. */
-    private final Set<UUID> running = new HashSet<>(0);
+    private Set<UUID> running = Collections.emptySet();
 
     /**
      * The receipts of calls that were cut short before they saved anything. Such a call
      * may have changed the bean, so they are stored with the next state that differs.
      */
-    private final Map<UUID, Receipt> cutShort = new LinkedHashMap<>(0);
+    private Map<UUID, Receipt> cutShort = Collections.emptyMap();
 
     /** Counts the changes of the state and the alarm. */
     private long changes;
@@ -143,6 +143,10 @@ public final class StateJournal {
 
     public @Nullable Instant alarm() {
         return this.envelope.alarm();
+    }
+
+    long size() {
+        return this.envelope.size();
     }
 
     public boolean isEmpty() {
@@ -407,14 +411,14 @@ public final class StateJournal {
             // the key, so that a retry does not repeat them.
             this.receipts.put(key, begun);
         }
-        this.running.add(key);
-        this.cutShort.remove(key);
+        this.running = LazyCollections.with(this.running, key);
+        this.cutShort = LazyCollections.without(this.cutShort, key);
         return new Admission.Execute(key, this.changes, begun);
     }
 
     /** Record that a transactional call has ended. */
     public void release(Admission.Execute call) {
-        this.running.remove(call.key());
+        this.running = LazyCollections.without(this.running, call.key());
     }
 
     /**
@@ -427,7 +431,7 @@ public final class StateJournal {
      * none
      */
     public byte @Nullable [] finish(Admission.Execute call, byte @Nullable [] reply, boolean repeatable) {
-        this.running.remove(call.key());
+        this.running = LazyCollections.without(this.running, call.key());
         Receipt begun = this.envelope.receipt(call.key());
         boolean changed = this.changes > call.changesBefore();
         if (begun == null || repeatable && !changed) {
@@ -435,7 +439,7 @@ public final class StateJournal {
                 this.receipts.remove(call.key(), begun);
             }
             if (begun != null && reply == null) {
-                this.cutShort.put(call.key(), begun);
+                this.cutShort = LazyCollections.with(this.cutShort, call.key(), begun);
             }
             return null;
         }

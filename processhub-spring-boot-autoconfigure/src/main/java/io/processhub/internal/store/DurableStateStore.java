@@ -200,6 +200,10 @@ public final class DurableStateStore implements StateStore, StateQueries {
         return new DurableAlarmIndex(rows().entities());
     }
 
+    ReplicatedStateStore memory() {
+        return this.memory;
+    }
+
     public WriteMonitor monitor() {
         return this.monitor;
     }

@@ -59,6 +59,12 @@ public record HubStores(StateStore memory, @Nullable DurableStateStore durable, 
         return (mapOf(type) instanceof StateQueries queries) ? queries : NO_QUERIES;
     }
 
+    /** Estimate the bytes that the maps hold on this member. This method blocks. */
+    public long measureLocalBytes() {
+        return ((this.memory instanceof ReplicatedStateStore map) ? map.measureLocalBytes() : 0)
+                + ((this.durable != null) ? this.durable.memory().measureLocalBytes() : 0);
+    }
+
     public List<StateQueries> all() {
         return Stream.concat(Stream.ofNullable(this.durable), Stream.of(this.memory))
             .filter(StateQueries.class::isInstance)

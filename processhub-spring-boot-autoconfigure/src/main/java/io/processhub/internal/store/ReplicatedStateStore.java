@@ -7,6 +7,14 @@ import io.processhub.ChildKey;
 /** A store in the memory of several members, which can lose a part of its entries. */
 public interface ReplicatedStateStore extends StateStore, StateQueries {
 
+    /** The approximate size of an entry without its content. */
+    int ENTRY_BYTES = 400;
+
+    /**
+     * Estimate the bytes that this member holds, including backups. This method blocks.
+     */
+    long measureLocalBytes();
+
     /**
      * Return whether this member has lost all in-memory copies of the part of the store
      * that holds a child.
@@ -20,8 +28,8 @@ public interface ReplicatedStateStore extends StateStore, StateQueries {
     Runnable onPartitionLost(Runnable listener);
 
     /**
-     * Remove this member's records of entities that were deleted before a time. This
-     * method blocks.
+     * Remove this member's records of entities that were deleted, or have been empty,
+     * since before a time. This method blocks.
      */
     void purgeDeletions(Instant before);
 

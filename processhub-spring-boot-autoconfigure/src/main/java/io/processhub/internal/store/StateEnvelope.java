@@ -12,13 +12,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SequencedMap;
 import java.util.UUID;
 
+import io.processhub.internal.protocol.LazyCollections;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,9 +53,9 @@ public final class StateEnvelope {
     /** The latest {@link Receipt#sentAt} of any evicted receipt. */
     private long evictedUpTo = NONE;
 
-    private final SequencedMap<UUID, Receipt> receipts = new LinkedHashMap<>(0);
+    private Map<UUID, Receipt> receipts = Collections.emptyMap();
 
-    private final Map<UUID, UUID> keysByIdentity = new HashMap<>(0);
+    private Map<UUID, UUID> keysByIdentity = Collections.emptyMap();
 
     private long receiptBytes;
 
@@ -113,7 +111,7 @@ public final class StateEnvelope {
             for (int count = in.readInt(); count > 0; count--) {
                 UUID key = new UUID(in.readLong(), in.readLong());
                 Receipt receipt = new Receipt(in.readLong(), in.readLong(), read(in));
-                envelope.receipts.put(key, receipt);
+                envelope.receipts = LazyCollections.with(envelope.receipts, key, receipt);
                 envelope.receiptBytes += receipt.size();
             }
             if (in.available() > 0) {
@@ -274,6 +272,14 @@ public final class StateEnvelope {
         return this.alarm == NONE && this.receipts.isEmpty() && this.evictedUpTo == NONE && this.writtenAt == 0;
     }
 
+    /**
+     * Return the approximate number of bytes that the state and the receipts occupy in
+     * memory.
+     */
+    public long size() {
+        return ((this.state != null) ? this.state.length : 0) + this.receiptBytes + 200L * this.receipts.size();
+    }
+
     /** Return whether there is neither a state nor an alarm. */
     public boolean isEmpty() {
         return this.state == null && this.alarm == NONE;
@@ -339,11 +345,11 @@ public final class StateEnvelope {
     /** Add or replace a receipt, and evict the oldest ones that exceed the limits. */
     public void putReceipt(UUID key, Receipt receipt) {
         removeReceipt(key);
-        this.receipts.put(key, receipt);
+        this.receipts = LazyCollections.with(this.receipts, key, receipt);
         index(key, receipt);
         this.receiptBytes += receipt.size();
         while (this.receipts.size() > 1) {
-            Map.Entry<UUID, Receipt> oldest = this.receipts.firstEntry();
+            Map.Entry<UUID, Receipt> oldest = this.receipts.entrySet().iterator().next();
             if (this.receipts.size() <= MAX_RECEIPTS && this.receiptBytes <= MAX_RECEIPT_BYTES
                     && receipt.receivedAt() - oldest.getValue().receivedAt() <= RETENTION.toMillis()) {
                 return;
@@ -355,7 +361,7 @@ public final class StateEnvelope {
 
     private void index(UUID key, Receipt receipt) {
         if (receipt.identity() != null) {
-            this.keysByIdentity.put(receipt.identity(), key);
+            this.keysByIdentity = LazyCollections.with(this.keysByIdentity, receipt.identity(), key);
         }
     }
 
@@ -363,7 +369,9 @@ public final class StateEnvelope {
         Receipt removed = this.receipts.remove(key);
         if (removed != null) {
             this.receiptBytes -= removed.size();
-            this.keysByIdentity.remove(removed.identity(), key);
+            if (key.equals(this.keysByIdentity.get(removed.identity()))) {
+                this.keysByIdentity.remove(removed.identity());
+            }
         }
     }
 

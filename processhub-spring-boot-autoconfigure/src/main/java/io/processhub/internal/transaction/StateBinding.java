@@ -120,6 +120,20 @@ public class StateBinding {
         throw unsupported(AlarmListener.class);
     }
 
+    /**
+     * Fail the current call in a way that can be retried if a value does not fit into
+     * memory.
+     */
+    public final void requireRoom(byte @Nullable [] value) {
+        ChildState stored = state();
+        String rejection = (stored != null && value != null) ? stored.rejectValue(value) : null;
+        if (rejection != null) {
+            ChildStateException failure = new ChildStateException(key(), "cannot grow. " + rejection, null);
+            Optional.ofNullable(UnitOfWork.current()).ifPresent((unit) -> unit.writeFailed(failure));
+            throw failure;
+        }
+    }
+
     public final ChildStateException unsupported(Class<?> contract) {
         return new ChildStateException(key(),
                 "cannot be changed unless this instance is the only active replica and implements "

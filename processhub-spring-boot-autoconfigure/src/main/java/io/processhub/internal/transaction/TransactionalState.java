@@ -30,7 +30,7 @@ public final class TransactionalState extends StateBinding implements State<Obje
 
     private final Semaphore lock = new Semaphore(1, true);
 
-    private final OpenReads reads = new OpenReads(this);
+    private @Nullable OpenReads reads;
 
     public TransactionalState(Child child, ChildState stored, Type type) {
         super(child);
@@ -48,8 +48,13 @@ public final class TransactionalState extends StateBinding implements State<Obje
         return this.stored;
     }
 
-    OpenReads reads() {
+    synchronized OpenReads reads() {
+        this.reads = Objects.requireNonNullElseGet(this.reads, () -> new OpenReads(this));
         return this.reads;
+    }
+
+    synchronized OpenReads.@Nullable Call closeReads(UnitOfWork unit) {
+        return (this.reads != null) ? this.reads.close(unit) : null;
     }
 
     long revision() {

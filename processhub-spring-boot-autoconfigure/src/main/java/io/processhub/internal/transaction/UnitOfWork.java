@@ -334,7 +334,7 @@ public class UnitOfWork {
      */
     public final void flush() {
         if (this.child instanceof TransactionalState state
-                && this.detachedValues.stream().anyMatch(state.reads()::isModified)) {
+                && this.detachedValues.stream().anyMatch((read) -> state.reads().isModified(read))) {
             throw new ChildStateException(state.key(),
                     "the value was changed in place on another thread or after the method had returned, which is not stored. Use State.update.",
                     null);
@@ -432,7 +432,7 @@ public class UnitOfWork {
         if (this.committedElsewhere) {
             this.transaction.committedElsewhere();
         }
-        OpenReads.Call call = (this.child instanceof TransactionalState state) ? state.reads().close(this) : null;
+        OpenReads.Call call = (this.child instanceof TransactionalState state) ? state.closeReads(this) : null;
         if (call != null) {
             this.detachedValues = call.values;
             if (call.changed || this.detached && this.suspendedAt != ((TransactionalState) this.child).revision()) {

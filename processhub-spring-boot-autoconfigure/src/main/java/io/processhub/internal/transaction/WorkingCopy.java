@@ -145,6 +145,7 @@ final class WorkingCopy {
                     "another thread has changed the state since this thread or an incomplete call read it. Use State.update, or read and change it within one transaction.",
                     null);
         }
+        this.state.requireRoom(bytes);
         this.transaction.setState(bytes);
         basedOn(stored);
         this.source = bytes;

@@ -231,6 +231,12 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         return Handover.class.isAssignableFrom(this.type) || hasAlarms() || this.stateType != null;
     }
 
+    /** A bean method may return a subclass that has listeners. */
+    boolean mayListen() {
+        return this.idleTimeout == null || this.worksUncalled
+                || !isBuiltByConstructor(this.beans.getMergedBeanDefinition(this.beanName));
+    }
+
     boolean isTransactional() {
         return isAnnotated(this.type, Set.of("Transactional"));
     }

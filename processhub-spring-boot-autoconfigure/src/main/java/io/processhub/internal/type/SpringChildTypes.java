@@ -439,7 +439,8 @@ public final class SpringChildTypes
 
     @Override
     public Runnable subscribe(String type, ChildInbox inbox) {
-        ChildEventListeners.ChildBean child = subscriptions(this.types.get(type));
+        ChildType known = this.types.get(type);
+        ChildEventListeners.ChildBean child = (known != null && known.mayListen()) ? subscriptions(known) : null;
         return (child != null) ? child.subscribe(inbox) : ChildTypes.super.subscribe(type, inbox);
     }
 

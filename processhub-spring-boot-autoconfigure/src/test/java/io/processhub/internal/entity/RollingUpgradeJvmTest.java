@@ -60,11 +60,11 @@ class RollingUpgradeJvmTest {
             AtomicBoolean running = new AtomicBoolean(true);
             CompletableFuture<Void> callers = bank.callers((client, caller) -> deposit(client, caller, running));
             awaitProgress(callers);
-            // One member is rolled back once. The short form stops there, and replaces
-            // the rest after the kill.
+            // All members are upgraded, so that they begin to use ranges, and then rolled
+            // back. The short form rolls back only one.
             List<Map.Entry<Integer, Path>> steps = List.of(Map.entry(0, current), Map.entry(1, current),
-                    Map.entry(1, released), Map.entry(2, current), Map.entry(1, current));
-            for (Map.Entry<Integer, Path> step : steps.subList(0, LongRun.size(3, steps.size()))) {
+                    Map.entry(2, current), Map.entry(1, released), Map.entry(0, released), Map.entry(2, released));
+            for (Map.Entry<Integer, Path> step : steps.subList(0, LongRun.size(4, steps.size()))) {
                 bank.stop(step.getKey());
                 bank.useClassPath(classPaths.get(step.getValue()));
                 bank.start();

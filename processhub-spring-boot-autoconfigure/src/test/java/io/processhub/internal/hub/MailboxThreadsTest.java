@@ -66,14 +66,13 @@ class MailboxThreadsTest {
     void laterCallsAreExecutedAfterMailboxThreadDies() {
         AtomicBoolean scarce = new AtomicBoolean(true);
         ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
-                Thread.ofVirtual().factory(), () -> true, () -> {
-                }, TestStates.stateless(KEY), (calls) -> {
+                TestStates.stateless(KEY, () -> true, (calls) -> {
                 }, (call) -> {
                     if (scarce.getAndSet(false)) {
                         throw new IllegalStateException("for the first call");
                     }
                     return null;
-                });
+                }));
         MessageReceiver<Object> bean = (message) -> null;
         mailbox.open(bean, ChildMethods.of(ResolvableType.forInstance(bean)));
         assertThat(mailbox.offer(List.of(call(1), call(2)))).isTrue();

@@ -106,8 +106,7 @@ class ChildMailboxTest {
 
     private ChildMailbox open() {
         ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
-                Thread.ofVirtual().factory(), this.active::get, () -> {
-                }, TestStates.stateless(KEY), this.incomingCalls::returnCalls, (call) -> null);
+                TestStates.stateless(KEY, this.active::get, this.incomingCalls::returnCalls, (call) -> null));
         this.here = mailbox;
         return mailbox;
     }

@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimEntity {
 
-    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(1);
-
     private final Simulation simulation;
 
     private final Scheduler scheduler;
@@ -265,7 +263,7 @@ final class SimEntity {
             }
             tick();
             boolean due = this.journal.isAlarmDue(this.node.now());
-            boolean idle = !this.node.now().isBefore(this.lastUsed.plus(IDLE_TIMEOUT));
+            boolean idle = !this.node.now().isBefore(this.lastUsed.plus(this.simulation.setup().idleTimeout()));
             if (!this.busy && (due || idle) && this.node.hasLease(key()) && beginTask()) {
                 if (due) {
                     fireAlarm();

@@ -54,6 +54,8 @@ final class SimSettings {
 
     private double earlierVersions;
 
+    private Duration idleTimeout = Duration.ofSeconds(1);
+
     private boolean calmChildren;
 
     private Duration mapDelay = Duration.ZERO;
@@ -142,6 +144,14 @@ final class SimSettings {
 
     boolean isEarlierVersion() {
         return this.earlierVersions > 0 && this.scheduler.chance(this.earlierVersions);
+    }
+
+    Duration idleTimeout() {
+        return this.idleTimeout;
+    }
+
+    void useIdleTimeout(Duration timeout) {
+        this.idleTimeout = timeout;
     }
 
     void useMigration(MigrationStrategy strategy) {

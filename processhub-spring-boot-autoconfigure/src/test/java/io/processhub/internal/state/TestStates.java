@@ -1,18 +1,25 @@
 package io.processhub.internal.state;
 
 import java.time.InstantSource;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.child.ExecutionState;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.json.JsonStateSerializer;
-import io.processhub.internal.mailbox.Callee;
+import io.processhub.internal.mailbox.ChildObserver;
+import io.processhub.internal.mailbox.IncomingCall;
+import io.processhub.internal.mailbox.MailboxOwner;
 import io.processhub.internal.mailbox.ReplyGate;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.support.MemoryStateStore;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the state objects of one instance of a child, without a hub. */
 public final class TestStates {
@@ -35,15 +42,57 @@ public final class TestStates {
     }
 
     /** Return the operations of a mailbox whose bean has no stored state. */
-    public static Callee.Operations stateless(ChildKey key) {
+    public static MailboxOwner stateless(ChildKey key, BooleanSupplier active, Consumer<List<IncomingCall>> returned,
+            Function<IncomingCall, ChildObserver.@Nullable EndCallback> observer) {
         StateBinding binding = new StateBinding(new StateBinding.Child("hub", key, "test", new Checkpoints(
                 new StateSettings(new MemoryStateStore(), new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT)),
                 () -> {
                 }));
-        return new Callee.Operations(new ReplyGate(() -> binding, InstantSource.system(), false), (_) -> {
-        }, () -> {
-        }, (_) -> {
-        });
+        ReplyGate gate = new ReplyGate(() -> binding, InstantSource.system(), false);
+        return new MailboxOwner() {
+
+            @Override
+            public Thread newThread(Runnable call) {
+                return Thread.ofVirtual().unstarted(call);
+            }
+
+            @Override
+            public boolean isActive() {
+                return active.getAsBoolean();
+            }
+
+            @Override
+            public void restart() {
+            }
+
+            @Override
+            public void returnCalls(List<IncomingCall> calls) {
+                returned.accept(calls);
+            }
+
+            @Override
+            public ChildObserver.@Nullable EndCallback observe(IncomingCall call) {
+                return observer.apply(call);
+            }
+
+            @Override
+            public ReplyGate gate() {
+                return gate;
+            }
+
+            @Override
+            public void merge(byte[] state) {
+            }
+
+            @Override
+            public void deliver() {
+            }
+
+            @Override
+            public void maintain(IncomingCall call) {
+            }
+
+        };
     }
 
 }

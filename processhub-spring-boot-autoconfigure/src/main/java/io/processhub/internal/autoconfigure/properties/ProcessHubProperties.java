@@ -48,6 +48,8 @@ import org.springframework.util.unit.DataSize;
  * @param durability Persistence of children across a restart of all members.
  * @param maxStateSize Maximum size of a child's serialized state in a handover or
  * checkpoint.
+ * @param maxStateMemory Heap that active entities and states in memory may occupy on one
+ * member. Defaults to half of the maximum heap size.
  * @param saveTimeout Maximum time to wait for the confirmation of a saved state or alarm,
  * and for loading an entity.
  * @param maxActiveEntities Number of active entities on one member above which the least
@@ -78,9 +80,10 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         @DefaultValue("1s") Duration leaseDuration, @DefaultValue Takeover takeover,
         @DefaultValue @NestedConfigurationProperty RestartProperties restart,
         @DefaultValue @NestedConfigurationProperty DurabilityProperties durability,
-        @DefaultValue("1MB") DataSize maxStateSize, @DefaultValue("5s") Duration saveTimeout,
-        @DefaultValue("10000") int maxActiveEntities, @DefaultValue("8") int maxConcurrentAlarms,
-        @DefaultValue("10MB") DataSize maxMessageSize, @DefaultValue @NestedConfigurationProperty CallProperties calls,
+        @DefaultValue("1MB") DataSize maxStateSize, @Nullable DataSize maxStateMemory,
+        @DefaultValue("5s") Duration saveTimeout, @DefaultValue("10000") int maxActiveEntities,
+        @DefaultValue("8") int maxConcurrentAlarms, @DefaultValue("10MB") DataSize maxMessageSize,
+        @DefaultValue @NestedConfigurationProperty CallProperties calls,
         @DefaultValue @NestedConfigurationProperty MessageProperties messages,
         @DefaultValue VirtualThreads virtualThreads, @DefaultValue("1m") Duration startupTimeout,
         @DefaultValue("60s") Duration shutdownTimeout,
@@ -129,10 +132,13 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
     public StateSettings toKeeping(HubStores store, StateSerializer serializer, InstantSource clock) {
         HandoverSettings handover = PropertyValidation.under("processhub.migration.hot-swap", this.migration::handover);
         MessageSettings limits = PropertyValidation.under("processhub.messages", this.messages::toSettings);
-        return PropertyValidation.under("processhub",
-                () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover,
-                        new EntitySettings(clock, this.maxActiveEntities, this.saveTimeout, this.maxConcurrentAlarms),
-                        limits));
+        return PropertyValidation
+            .under("processhub",
+                    () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover,
+                            new EntitySettings(clock, this.maxActiveEntities, this.saveTimeout,
+                                    this.maxConcurrentAlarms, (this.maxStateMemory != null)
+                                            ? this.maxStateMemory.toBytes() : EntitySettings.DEFAULT.maxMemory()),
+                            limits));
     }
 
     /** Return the names of the selected strategies, keyed by kind. */

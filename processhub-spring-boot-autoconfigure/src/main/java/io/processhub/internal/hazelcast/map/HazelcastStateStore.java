@@ -129,6 +129,11 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
     }
 
     @Override
+    public long measureLocalBytes() {
+        return this.map.measureLocalBytes();
+    }
+
+    @Override
     public void purgeDeletions(Instant before) {
         for (ChildKey key : this.map.findDeletions(before.toEpochMilli())) {
             StoredState entry = peek(key);

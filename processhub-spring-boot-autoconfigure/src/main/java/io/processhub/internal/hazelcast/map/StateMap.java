@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
 
 import com.hazelcast.cluster.Member;
@@ -19,8 +20,10 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.partition.PartitionService;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateCommand;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateQueue;
@@ -150,12 +153,30 @@ final class StateMap implements EntityCatalog {
     }
 
     /**
-     * Find the local entries that only record a deletion up to the given time. Blocks.
+     * Hazelcast does not measure entries that are stored as objects. A member has about
+     * as many backups as it has entries of its own.
+     */
+    long measureLocalBytes() {
+        LongAdder bytes = new LongAdder();
+        this.hazelcast.<StateKey, StateEntry>getMap(this.name).localKeySet((entry) -> {
+            byte[] content = entry.getValue().copy().bytes();
+            bytes.add(ReplicatedStateStore.ENTRY_BYTES + ((content != null) ? content.length : 0L));
+            return false;
+        });
+        return bytes.sum() * Math.min(
+                this.hazelcast.getCluster().getMembers().stream().filter((member) -> !member.isLiteMember()).count(),
+                1L + this.hazelcast.getConfig().findMapConfig(this.name).getTotalBackupCount());
+    }
+
+    /**
+     * Find the local entries of entities that were deleted, or were left empty by a move
+     * or crash, up to the given time. Blocks.
      */
     List<ChildKey> findDeletions(long before) {
         return this.hazelcast.<StateKey, StateEntry>getMap(this.name).localKeySet((entry) -> {
             StateCopy copy = entry.getValue().copy();
-            return !copy.hasContent() && copy.lineage().deletedAt() > 0 && copy.lineage().deletedAt() <= before;
+            return !copy.hasContent() && EntityKeys.isEntity(entry.getKey().child())
+                    && Math.max(copy.lineage().origin(), copy.lineage().deletedAt()) <= before;
         }).stream().map(StateKey::child).toList();
     }
 

@@ -1,0 +1,64 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.MemoryBudget;
+import org.slf4j.Logger;
+
+/**
+ * Corrects the {@link MemoryBudget}'s estimate of the state maps, in the background. A
+ * measurement visits every local entry, so it is repeated only as often as the estimate
+ * needs.
+ */
+final class MapMeasurement implements Runnable {
+
+    private static final Logger log = EscapingLogger.of(MapMeasurement.class);
+
+    private static final double MAX_UNCERTAINTY = 0.03;
+
+    private static final long MIN_INTERVAL = Duration.ofSeconds(2).toNanos();
+
+    private static final long MAX_INTERVAL = Duration.ofSeconds(30).toNanos();
+
+    /**
+     * The time between two routine measurements, as a multiple of the time that one
+     * takes.
+     */
+    private static final int INTERVAL_FACTOR = 200;
+
+    private final Checkpoints checkpoints;
+
+    private final BooleanSupplier enabled;
+
+    private final CoalescingTasks<MemoryBudget> measurements = new CoalescingTasks<>("processhub-measure",
+            this::measure, (_, failure) -> log.debug("Failed to measure the state maps; will retry.", failure));
+
+    private volatile long due = System.nanoTime() + MIN_INTERVAL;
+
+    MapMeasurement(Checkpoints checkpoints, BooleanSupplier enabled) {
+        this.checkpoints = checkpoints;
+        this.enabled = enabled;
+    }
+
+    @Override
+    public void run() {
+        MemoryBudget budget = this.checkpoints.memory();
+        if (this.measurements.size() == 0
+                && (System.nanoTime() - this.due >= 0 || budget.uncertainty() > MAX_UNCERTAINTY)
+                && this.enabled.getAsBoolean()) {
+            this.measurements.request(budget);
+        }
+    }
+
+    private void measure(MemoryBudget budget) {
+        long begin = System.nanoTime();
+        this.due = begin + MIN_INTERVAL;
+        budget.measureMaps(this.checkpoints.store()::measureLocalBytes);
+        this.due = begin + Math.clamp((System.nanoTime() - begin) * INTERVAL_FACTOR, MIN_INTERVAL, MAX_INTERVAL);
+    }
+
+}

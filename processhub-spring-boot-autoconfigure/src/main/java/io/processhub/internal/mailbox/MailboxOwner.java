@@ -1,0 +1,38 @@
+package io.processhub.internal.mailbox;
+
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The incarnation that a mailbox serves. Unless a method states otherwise, it must not
+ * block.
+ */
+public interface MailboxOwner {
+
+    /** Create the thread of one call. */
+    Thread newThread(Runnable call);
+
+    /** Return whether calls may run. May block briefly. */
+    boolean isActive();
+
+    void restart();
+
+    /** Receive calls that are not executed. */
+    void returnCalls(List<IncomingCall> calls);
+
+    /** Report the start of a call, and return the callback for its end. */
+    ChildObserver.@Nullable EndCallback observe(IncomingCall call);
+
+    ReplyGate gate();
+
+    /** Merge a serialized state into the bean's state. May block. */
+    void merge(byte[] state);
+
+    /** Make the child execute its stored messages. */
+    void deliver();
+
+    /** Execute a request to repair or expire the entity, and respond to it. May block. */
+    void maintain(IncomingCall call);
+
+}

@@ -1,0 +1,104 @@
+package io.processhub.internal.range;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.processhub.CallOptions;
+import io.processhub.ChildCallException;
+import io.processhub.actuate.HubHealthIndicator;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.test.ClusterTestKit;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
+
+@Tag("extended")
+class MemoryBudgetClusterTest {
+
+    private static final int SIZE = 100_000;
+
+    @AutoClose
+    private final ClusterTestKit cluster = ClusterTestKit.of(Notes.class)
+        .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
+                "processhub.max-state-memory=2MB")
+        .start(1);
+
+    private final LocalHub local = this.cluster.members().getFirst().bean(LocalHub.class);
+
+    private Notes.Text note(Object id) {
+        return this.cluster.hub()
+            .entity(Notes.NoteApi.class, "n" + id, CallOptions.defaults().withTimeout(Duration.ofSeconds(30)));
+    }
+
+    private Notes.Text draft(int id) {
+        return this.cluster.hub().entity(Notes.DraftApi.class, "d" + id);
+    }
+
+    @Test
+    void leastRecentlyUsedEntitiesMakeRoom() {
+        long epoch = note("busy").epoch();
+        for (int i = 0; i < 100; i++) {
+            note(i).append(SIZE);
+            assertThat(note("busy").epoch()).isEqualTo(epoch);
+            assertThat(this.local.activeEntities()).isLessThan(30);
+        }
+        assertThat(IntStream.range(0, 100)).allMatch((i) -> note(i).length() == SIZE);
+        assertThat(HubHealthIndicator.detailsOf(this.local)).doesNotContainKey("memory");
+    }
+
+    @Test
+    void activationIsRejectedWhileBusyEntitiesFillTheBudget() {
+        List<CompletableFuture<Integer>> calls = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            note("held" + i).append(8 * SIZE);
+            calls.add(note("held" + i).hold(""));
+            await().until(() -> Notes.holds.size() == calls.size());
+        }
+        assertRejected(() -> note("late").append(1), ChildCallException.Reason.OVERLOADED);
+        Notes.holds.values().removeIf((hold) -> hold.complete(true));
+        calls.forEach(CompletableFuture::join);
+        await().ignoreException(ChildCallException.class).until(() -> note("late").append(1) == 1);
+    }
+
+    @Test
+    void statesInMemoryAreRejectedAndNoneIsLost() {
+        AtomicInteger stored = new AtomicInteger();
+        assertRejected(() -> {
+            while (stored.get() < 30) {
+                draft(stored.get()).append(SIZE);
+                stored.incrementAndGet();
+            }
+        }, ChildCallException.Reason.OVERLOADED);
+        AtomicInteger length = new AtomicInteger(SIZE);
+        assertRejected(() -> {
+            while (length.get() < 10 * SIZE) {
+                length.set(draft(0).append(SIZE));
+            }
+        }, ChildCallException.Reason.CHILD_STOPPED);
+        assertThat(HubHealthIndicator.detailsOf(this.local)).containsKey("memory");
+
+        assertThat(draft(0).length()).isEqualTo(length.get());
+        assertThat(IntStream.range(1, stored.get())).isNotEmpty().allMatch((i) -> draft(i).length() == SIZE);
+        assertThat(note("durable").append(1)).isOne();
+        IntStream.range(0, stored.get())
+            .forEach((i) -> this.cluster.hub().deleteEntity(Notes.DraftApi.class, "d" + i).join());
+        await().until(() -> this.local.memory().pressure() < 0.1);
+        assertThat(draft(99).append(SIZE)).isEqualTo(SIZE);
+    }
+
+    private static void assertRejected(Runnable call, ChildCallException.Reason reason) {
+        assertThatExceptionOfType(ChildCallException.class).isThrownBy(call::run)
+            .withMessageContaining("processhub.max-state-memory")
+            .matches((failure) -> failure.reason() == reason);
+    }
+
+}
