@@ -18,6 +18,7 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
     <ignite.version>2.18.0</ignite.version>
+    <db-scheduler.version>16.7.1</db-scheduler.version>
     <!-- The benchmark and its options; see ./run. -->
     <benchmarks.arguments>help</benchmarks.arguments>
     <maven.install.skip>true</maven.install.skip>
@@ -81,6 +82,11 @@
       <groupId>org.apache.ignite</groupId>
       <artifactId>ignite-core</artifactId>
       <version>${ignite.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>${db-scheduler.version}</version>
     </dependency>
   </dependencies>
 

@@ -9,6 +9,7 @@ import java.util.Map;
 import io.processhub.benchmarks.cluster.ClusterBenchmark;
 import io.processhub.benchmarks.cluster.Comparison;
 import io.processhub.benchmarks.cluster.EntityBenchmark;
+import io.processhub.benchmarks.cluster.OverloadBenchmark;
 import io.processhub.benchmarks.cluster.SideBySide;
 import io.processhub.benchmarks.growth.GrowthBenchmark;
 import io.processhub.benchmarks.limits.LimitBenchmark;
@@ -28,6 +29,7 @@ public final class Benchmarks {
             new Kind("compare", SideBySide.DEFAULTS, SideBySide::measure),
             new Kind("entities", EntityBenchmark.DEFAULTS, EntityBenchmark::measure),
             new Kind("million", EntityBenchmark.MILLION, EntityBenchmark::measure),
+            new Kind("overload", OverloadBenchmark.DEFAULTS, OverloadBenchmark::measure),
             new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
             new Kind("growth", GrowthBenchmark.DEFAULTS, GrowthBenchmark::measure),
             new Kind("import", ImportBenchmark.DEFAULTS, ImportBenchmark::measure),

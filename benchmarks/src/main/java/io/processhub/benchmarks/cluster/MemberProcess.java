@@ -117,4 +117,8 @@ final class MemberProcess {
         this.process.onExit().orTimeout(10, TimeUnit.SECONDS).join();
     }
 
+    long pid() {
+        return this.process.pid();
+    }
+
 }

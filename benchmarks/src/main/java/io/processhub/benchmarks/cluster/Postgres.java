@@ -31,13 +31,13 @@ final class Postgres implements AutoCloseable {
 
     private final Thread shutdownHook = new Thread(this::stop);
 
-    Postgres() throws IOException {
+    Postgres(String... options) throws IOException {
         if (ROOT) {
             run(List.of("chown", "postgres", this.directory.toString()));
         }
         control("initdb", "-o", "-U benchmark -A trust -E UTF8 --no-sync");
         control("start", "-l", this.directory.resolve("log").toString(), "-o",
-                "-h 127.0.0.1 -p " + this.port + " -k " + this.directory);
+                "-h 127.0.0.1 -p " + this.port + " -k " + this.directory + " " + String.join(" ", options));
         Runtime.getRuntime().addShutdownHook(this.shutdownHook);
     }
 

@@ -72,7 +72,10 @@ public class SqlMember {
                 (id) -> hub.entity(Purse.class, id).lastDepositAt())
             .offer(console);
         new Population((id) -> hub.entity(Purse.class, id).deposit()).offer(console);
-        console.on("quorum-losses", (_) -> context.getBean(SqlMember.class).quorumLosses.get()).serve(new Journal());
+        console.on("quorum-losses", (_) -> context.getBean(SqlMember.class).quorumLosses.get());
+        new Load(hub, context.getBean(JdbcTemplate.class)).offer(console);
+        new ScheduledDeposits(context.getEnvironment().getRequiredProperty("benchmark.database")).offer(console);
+        console.serve(new Journal());
     }
 
     interface Purse {
@@ -80,6 +83,10 @@ public class SqlMember {
         long deposit();
 
         long book();
+
+        long bookSlowly();
+
+        void transfer(String to);
 
         long lastDepositAt();
 
@@ -106,9 +113,12 @@ public class SqlMember {
 
         private final JdbcTemplate jdbc;
 
+        private final ProcessHubOperations hub;
+
         private long lastDepositAt;
 
-        PurseEntity(State<Funds> funds, JdbcTemplate jdbc) {
+        PurseEntity(State<Funds> funds, JdbcTemplate jdbc, ProcessHubOperations hub) {
+            this.hub = hub;
             this.funds = funds;
             this.jdbc = jdbc;
             Population.activated();
@@ -125,6 +135,19 @@ public class SqlMember {
         public long book() {
             this.jdbc.update("insert into ledger values (1)");
             return deposit();
+        }
+
+        @Override
+        @Transactional
+        public long bookSlowly() {
+            this.jdbc.execute("select pg_sleep(0.1)");
+            return deposit();
+        }
+
+        @Override
+        public void transfer(String to) {
+            this.funds.update(new Funds(0), (old) -> new Funds(old.cents() - 1));
+            this.hub.send(Purse.class, to, Purse::deposit);
         }
 
         @Override
