@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
@@ -15,6 +16,7 @@ import io.processhub.MemberId;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
@@ -40,6 +42,11 @@ final class CallLanes implements CallReplies {
 
     /** Pending registry lookups for called children that are not in the local view. */
     private final Map<ChildKey, CompletableFuture<@Nullable ChildRecord>> registryLookups = new ConcurrentHashMap<>();
+
+    /**
+     * Has an entry for each method that has been called while many calls were pending.
+     */
+    private final Map<String, LoadShedding> shedding = new ConcurrentHashMap<>();
 
     private volatile @Nullable RuntimeException ended;
 
@@ -83,10 +90,16 @@ final class CallLanes implements CallReplies {
         long own = lane.pendingBytes().get();
         long total = this.pendingBytes.get();
         if (own > 0 && (own + size > this.maxPendingBytes / 2 || total + size > this.maxPendingBytes)) {
-            call.fail(Reason.OVERLOADED,
-                    "The call was rejected and not sent, because the pending calls reached "
-                            + "processhub.calls.max-queued-size (" + total + " bytes from this member, including " + own
-                            + " bytes for this child). Retry later.");
+            call.reject("The call was rejected and not sent, because the pending calls reached "
+                    + "processhub.calls.max-queued-size (" + total + " bytes from this member, including " + own
+                    + " bytes for this child). Retry later.");
+            return false;
+        }
+        LoadShedding load = sheddingFor(call, total);
+        LongConsumer admitted = (load != null) ? load.admit(call.key(), System.nanoTime(), call.nanosLeft()) : null;
+        if (load != null && admitted == null) {
+            call.reject(
+                    "The call was rejected and not sent, because calls of this method arrive faster than they complete and would time out. Retry later.");
             return false;
         }
         lane.pendingBytes().addAndGet(size);
@@ -94,8 +107,20 @@ final class CallLanes implements CallReplies {
         call.onEnd(() -> {
             lane.pendingBytes().addAndGet(-size);
             this.pendingBytes.addAndGet(-size);
+            if (admitted != null) {
+                admitted.accept(System.nanoTime());
+            }
         });
         return true;
+    }
+
+    /** Calls are not measured while few are pending, which saves them a lock. */
+    private @Nullable LoadShedding sheddingFor(OutgoingCall call, long pending) {
+        if (pending >= (long) LoadShedding.MIN_PENDING * IncomingArguments.CALL_OVERHEAD) {
+            return this.shedding.computeIfAbsent(call.method(), (_) -> new LoadShedding(System.nanoTime()));
+        }
+        LoadShedding known = this.shedding.get(call.method());
+        return (known != null && known.isActive()) ? known : null;
     }
 
     private void sendReady(ChildKey key, CallLane lane) {

@@ -111,6 +111,14 @@ public final class OutgoingCall {
         return (this.args instanceof IncomingArguments.Serialized written) ? written.text().length() : 0;
     }
 
+    public String method() {
+        return this.method;
+    }
+
+    public long nanosLeft() {
+        return this.deadline - System.nanoTime();
+    }
+
     public boolean isExpired(long now) {
         return now - this.deadline >= 0;
     }
@@ -168,6 +176,14 @@ public final class OutgoingCall {
         else {
             future.whenComplete((_, failure) -> ending.end(failure));
         }
+    }
+
+    /**
+     * Fail a call whose future its caller does not have yet, so that no other thread is
+     * needed.
+     */
+    public void reject(String text) {
+        this.future.completeExceptionally(exception(CallResult.Failed.of(Reason.OVERLOADED, text).failure()));
     }
 
     public void fail(Reason reason, String text) {
