@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Decides which background tasks of one kind may start.
  * <p>
  * Each group has its own limit, which grows while tasks wait. While processors or
- * connections are scarce, it approaches the number of tasks that the group completes in
- * {@link #TARGET}. A call then finds about that much of the group's work ahead of it,
+ * connections are scarce, it approaches the number of tasks that the group completes in a
+ * fixed time. A call then finds at most that much of the group's work ahead of it,
  * however large the backlog is.
  * <p>
  * This class performs no I/O and reads no clock; times are in nanoseconds. It is not
@@ -24,7 +24,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AdmissionPolicy<T> {
 
-    private static final long TARGET = Duration.ofMillis(50).toNanos();
+    /** What is scarce. */
+    enum Pressure {
+
+        NONE(Duration.ZERO),
+
+        /**
+         * A task waits for several round trips where a call waits for one. Fewer tasks
+         * would also share fewer statements, and so cost more.
+         */
+        PROCESSORS(Duration.ofMillis(200)),
+
+        CONNECTIONS(Duration.ofMillis(50));
+
+        /** How long the running tasks of a group may take. */
+        private final long target;
+
+        Pressure(Duration target) {
+            this.target = target.toNanos();
+        }
+
+    }
 
     private final WorkKind kind;
 
@@ -122,16 +142,16 @@ public final class AdmissionPolicy<T> {
     /**
      * Expire slots, and move each limit by up to a quarter.
      * @param elapsed the time since the last adjustment
-     * @param pressure whether processors or connections were scarce in that time
+     * @param pressure what was scarce in that time
      */
-    void adjust(long now, long elapsed, boolean pressure) {
+    void adjust(long now, long elapsed, Pressure pressure) {
         this.groups.values().removeIf((group) -> group.peak == 0 && group.waiting.isEmpty());
         this.running = 0;
         for (Group group : this.groups.values()) {
             group.slots.values().removeIf((expiry) -> now - expiry > 0);
             // An unused limit shrinks, so that it does not admit a later burst at once.
-            long wanted = Math.min(2L * group.peak,
-                    pressure ? group.completed * TARGET / Math.max(1, elapsed) : Long.MAX_VALUE);
+            long wanted = Math.min(2L * group.peak, (pressure != Pressure.NONE)
+                    ? group.completed * pressure.target / Math.max(1, elapsed) : Long.MAX_VALUE);
             long step = Math.ceilDiv(group.limit, 4);
             group.limit = Math.clamp(Math.clamp(wanted, group.limit - step, group.limit + step), this.kind.min(),
                     this.kind.max());

@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.processhub.internal.runtime.AdmissionPolicy.Pressure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,11 +110,12 @@ public final class BackgroundWork {
         }
         else {
             // This thread measures the delay even if no task starts.
-            start("admission", () -> adjust(this.delayed || this.connectionsScarce.getAsBoolean()));
+            start("admission", () -> adjust(this.connectionsScarce.getAsBoolean() ? Pressure.CONNECTIONS
+                    : this.delayed ? Pressure.PROCESSORS : Pressure.NONE));
         }
     }
 
-    private synchronized void adjust(boolean pressure) {
+    private synchronized void adjust(Pressure pressure) {
         long now = System.nanoTime();
         this.delayed = false;
         for (AdmissionPolicy<Task> policy : this.policies.values()) {

@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.processhub.internal.runtime.AdmissionPolicy.Pressure;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,8 @@ class AdmissionPolicyTest {
     private AdmissionPolicy<String> policy = new AdmissionPolicy<>(WorkKind.of("test", 4, 256));
 
     private final Deque<String> running = new ArrayDeque<>();
+
+    private Pressure scarce = Pressure.CONNECTIONS;
 
     private long now;
 
@@ -45,7 +48,7 @@ class AdmissionPolicyTest {
                 admit();
             }
             this.now += TICK;
-            this.policy.adjust(this.now, TICK, pressure.getAsBoolean());
+            this.policy.adjust(this.now, TICK, pressure.getAsBoolean() ? this.scarce : Pressure.NONE);
             admit();
         }
     }
@@ -59,8 +62,9 @@ class AdmissionPolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({ "200, 100", "40, 20", "5, 4" })
-    void underPressureAGroupRunsWhatItCompletesInFiftyMilliseconds(int perTick, int expected) {
+    @CsvSource({ "CONNECTIONS, 200, 100", "CONNECTIONS, 5, 4", "PROCESSORS, 40, 80", "PROCESSORS, 5, 10" })
+    void underPressureTheLimitFollowsTheCompletions(Pressure pressure, int perTick, int expected) {
+        this.scarce = pressure;
         add("a", 30_000);
         run(20, perTick, () -> false);
         run(70, perTick, () -> true);
