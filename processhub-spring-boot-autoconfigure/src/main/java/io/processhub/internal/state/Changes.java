@@ -27,7 +27,7 @@ public record Changes(@Nullable Assignment<byte @Nullable []> state, @Nullable A
     }
 
     public boolean isEmpty() {
-        return equals(NONE);
+        return this.state == null && this.alarm == null && this.messages.isEmpty() && this.key == null && !this.deleted;
     }
 
 }

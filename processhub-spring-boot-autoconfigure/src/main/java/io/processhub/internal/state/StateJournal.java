@@ -237,7 +237,8 @@ public final class StateJournal {
         else if (key != null) {
             this.receipts.put(key.id(), key.receipt());
         }
-        this.messages = Stream.concat(this.messages.stream(), committed.messages().stream()).toList();
+        this.messages = this.messages.isEmpty() ? List.copyOf(committed.messages())
+                : Stream.concat(this.messages.stream(), committed.messages().stream()).toList();
         stage();
     }
 

@@ -333,7 +333,7 @@ public class UnitOfWork {
      * @throws ChildStateException if they cannot be stored
      */
     public final void flush() {
-        if (this.child instanceof TransactionalState state
+        if (this.child instanceof TransactionalState state && !this.detachedValues.isEmpty()
                 && this.detachedValues.stream().anyMatch((read) -> state.reads().isModified(read))) {
             throw new ChildStateException(state.key(),
                     "the value was changed in place on another thread or after the method had returned, which is not stored. Use State.update.",

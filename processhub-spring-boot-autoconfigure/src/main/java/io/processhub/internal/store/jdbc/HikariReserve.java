@@ -58,6 +58,9 @@ final class HikariReserve implements AutoCloseable {
 
     private volatile @Nullable HikariDataSource reserve;
 
+    /** Guarded by {@link #queue}. */
+    private @Nullable ConcurrentBag<?> reserveEntries;
+
     /**
      * Create the reserve of a pool that has started. No connection is opened yet.
      * @throws RuntimeException if this version of Hikari lacks the fields
@@ -128,7 +131,8 @@ final class HikariReserve implements AutoCloseable {
         try {
             extra.setCredentials(this.pool.getCredentials());
             validate(extra, ATTEMPT_MILLIS);
-            return entriesOf(extra).borrow(0, TimeUnit.MILLISECONDS);
+            this.reserveEntries = Objects.requireNonNullElseGet(this.reserveEntries, () -> entriesOf(extra));
+            return this.reserveEntries.borrow(0, TimeUnit.MILLISECONDS);
         }
         catch (SQLTransientConnectionException ex) {
             return null;

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,7 +65,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private final Set<String> otherLocations = ConcurrentHashMap.newKeySet();
 
-    private volatile String schema = "";
+    private volatile @Nullable SharedStatements statements;
 
     private final Settings settings;
 
@@ -106,22 +107,15 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     private boolean locate(SqlSession session) throws SQLException {
-        this.schema = this.entityTable.contains(".") ? "" : session.query(switch (session.dialect()) {
+        String schema = this.entityTable.contains(".") ? "" : session.query(switch (session.dialect()) {
             case POSTGRESQL ->
                 new Sql("select relnamespace::regnamespace::text from pg_class where oid = to_regclass(?)",
                         this.entityTable);
             case MYSQL, MARIADB -> new Sql("select concat('`', replace(database(), '`', '``'), '`')");
             case H2 -> new Sql("select quote_ident(current_schema)");
         }, (row) -> row.getString(1)).getFirst() + ".";
+        this.statements = new SharedStatements(this.tables, schema, this.settings.timeout());
         return this.locations.add(session.location());
-    }
-
-    private String qualify(String sql) {
-        String qualified = sql;
-        for (String table : this.tables) {
-            qualified = qualified.replace(" " + table + " ", " " + this.schema + table + " ");
-        }
-        return qualified;
     }
 
     /**
@@ -333,8 +327,9 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public @Nullable SharedTransaction join(Connection connection) {
         try {
-            return (!connection.getAutoCommit() && isHubDatabase(SqlSession.locationOf(connection)))
-                    ? new Shared(SqlSession.within(connection, this.settings.timeout(), this::qualify)) : null;
+            return (!connection.getAutoCommit() && isHubDatabase(SqlSession.locationOf(connection))) ? new Shared(
+                    SqlSession.within(connection, this.settings.timeout(), Objects.requireNonNull(this.statements)))
+                    : null;
         }
         catch (SQLException ex) {
             throw translate(ex);

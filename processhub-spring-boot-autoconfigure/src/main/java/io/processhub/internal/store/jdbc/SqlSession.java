@@ -10,9 +10,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.ToIntFunction;
-import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,17 +27,6 @@ public final class SqlSession {
     /** Stays below MariaDB's default packet limit even if every byte is escaped. */
     private static final int MAX_BYTES = 4 << 20;
 
-    private static final Pattern URL_OPTIONS = Pattern.compile("[?;].*");
-
-    /**
-     * The settings that the hub's statements change within the application's transaction.
-     */
-    private static final List<String> BORROWED_SETTINGS = List.of("enable_seqscan", "plan_cache_mode", "lock_timeout");
-
-    private static final String SAVE_SETTINGS = copySettings("", "processhub.");
-
-    private static final String RESTORE_SETTINGS = copySettings("processhub.", "");
-
     private final Connection connection;
 
     private final Dialect dialect;
@@ -53,11 +39,7 @@ public final class SqlSession {
 
     private boolean shared;
 
-    /**
-     * Adds the hub's schema to the table names, because the application may have selected
-     * another.
-     */
-    private UnaryOperator<String> qualifier = UnaryOperator.identity();
+    private @Nullable SharedStatements texts;
 
     private boolean idleLimited;
 
@@ -104,12 +86,11 @@ public final class SqlSession {
     }
 
     /** Create a session within a transaction that the application commits. */
-    static SqlSession within(Connection connection, Duration timeout, UnaryOperator<String> qualifier)
-            throws SQLException {
+    static SqlSession within(Connection connection, Duration timeout, SharedStatements texts) throws SQLException {
         SqlSession session = new SqlSession(connection, Dialect.of(connection), timeout, Commit::send);
         session.inTransaction = true;
         session.shared = true;
-        session.qualifier = qualifier;
+        session.texts = texts;
         return session;
     }
 
@@ -123,7 +104,9 @@ public final class SqlSession {
 
     /** Identify the database, independently of the user and the driver's options. */
     static String locationOf(Connection connection) throws SQLException {
-        return URL_OPTIONS.matcher(String.valueOf(connection.getMetaData().getURL())).replaceFirst("");
+        String url = String.valueOf(connection.getMetaData().getURL());
+        int options = url.replace(';', '?').indexOf('?');
+        return (options < 0) ? url : url.substring(0, options);
     }
 
     String location() throws SQLException {
@@ -201,7 +184,7 @@ public final class SqlSession {
         boolean wrapped = this.dialect == Dialect.POSTGRESQL && !this.inTransaction;
         String text = wrapped
                 ? "begin isolation level read committed; " + postgresSettings() + "; " + sql.text() + "; commit"
-                : this.settings + withinTransaction(this.qualifier.apply(sql.text()));
+                : this.settings.isEmpty() ? withinTransaction(sql.text()) : this.settings + sql.text();
         this.settings = "";
         try (PreparedStatement statement = this.connection.prepareStatement(text)) {
             if (this.dialect.isMySqlFamily()) {
@@ -242,25 +225,8 @@ public final class SqlSession {
         }
     }
 
-    /**
-     * Keep the hub's settings from reaching the application's later statements and
-     * deferred triggers.
-     */
     private String withinTransaction(String sql) {
-        return (this.shared && this.dialect == Dialect.POSTGRESQL)
-                ? SAVE_SETTINGS + "; set local enable_seqscan = off; "
-                        + (this.ending ? "set local lock_timeout = " + this.timeout.toMillis() + "; " : "") + sql + "; "
-                        + RESTORE_SETTINGS
-                : sql;
-    }
-
-    /**
-     * Return a query without rows that copies settings for the rest of the transaction.
-     */
-    private static String copySettings(String fromPrefix, String toPrefix) {
-        return BORROWED_SETTINGS.stream()
-            .map((name) -> "set_config('" + toPrefix + name + "', current_setting('" + fromPrefix + name + "'), true)")
-            .collect(Collectors.joining(", ", "select 1 where concat(", ") is null"));
+        return (this.texts != null) ? this.texts.adapt(sql, this.dialect, this.ending) : sql;
     }
 
     /**
@@ -377,9 +343,6 @@ public final class SqlSession {
         this.ending = true;
         if (this.idleLimited) {
             run("set session wait_timeout = " + timeoutSeconds());
-        }
-        if (this.dialect == Dialect.POSTGRESQL) {
-            this.settings = postgresIdleLimit(this.timeout) + "; ";
         }
     }
 
