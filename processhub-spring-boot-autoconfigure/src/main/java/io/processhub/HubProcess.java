@@ -62,7 +62,7 @@ public @interface HubProcess {
      * activated by a call and never started explicitly, and its class must not implement
      * {@link ChildProcess}.
      * @return the idle timeout, or an empty string if this is not an entity type
-     * @see ProcessHubOperations#entity(Class, String)
+     * @see HubEntity
      */
     String idleTimeout() default "";
 

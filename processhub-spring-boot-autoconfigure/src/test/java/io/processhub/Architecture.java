@@ -156,7 +156,7 @@ final class Architecture {
         return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
             .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, AdmissionPolicy.class,
                     HostedRange.class, RangeRules.class))
-            .and(not(belongToAnyOf(HubProcess.class)))
+            .and(not(belongToAnyOf(HubProcess.class, HubEntity.class)))
             .as("pure classes");
     }
 
@@ -180,7 +180,7 @@ final class Architecture {
     }
 
     static ArchRule theAnnotationUsesSpringsStereotypesOnly() {
-        return classes().that(belongToAnyOf(HubProcess.class))
+        return classes().that(belongToAnyOf(HubProcess.class, HubEntity.class))
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage("java..", ROOT, "org.springframework.stereotype",
                     "org.springframework.context.annotation", "org.springframework.beans.factory.annotation",

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 import io.processhub.ChildRecord;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.LocalMember;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,10 @@ final class HealthyChildren {
      * @param recentEpoch the smallest epoch of a child that counts as recently created
      */
     boolean differFrom(ChildRecord suspect, long recentEpoch) {
+        if (EntityRanges.isRange(suspect.key())) {
+            // Its age and type reveal nothing: it may have had no active entity at all.
+            return false;
+        }
         Group group = this.byType.get(suspect.spec().type());
         if (group == null) {
             return !this.byType.isEmpty();

@@ -201,6 +201,7 @@ final class Reconciler {
             reconcileGranted(row, claim);
         }
         else if (child == null) {
+            this.children.clearStopped(key);
             this.decisions.addNotHeld(row);
         }
     }
@@ -224,9 +225,7 @@ final class Reconciler {
     private @Nullable LocalChild lostClaim(ChildRecord row, LocalChild child, @Nullable Claim own) {
         if (!child.phase().hasThread()) {
             drop(child);
-            if (own == null) {
-                this.children.clearStopped(child.key());
-            }
+
             return null;
         }
         if (child.isRunningOrFreezing() && !this.migration.isRetiring(row)) {

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -202,12 +203,20 @@ final class StartRequestHandler {
         if (waiting != null && withdrawUnbuilt(waiting.element(), row)) {
             return true;
         }
+        boolean responded = false;
         while (waiting != null && !waiting.isEmpty()) {
             Order order = waiting.element();
             if (isExpired(order) || tryRespond(order, row)) {
                 waiting.remove();
+                responded = true;
             }
             else if (isOrphaned(order, row)) {
+                return false;
+            }
+            else if (responded && row != null && !row.isRemoved()) {
+                // A steady stream of requests must not keep the child from starting or
+                // moving.
+                this.member.work().soon(key);
                 return false;
             }
             else {
@@ -317,7 +326,7 @@ final class StartRequestHandler {
             return false;
         }
         if (row != null && !row.isRemoved()) {
-            order.confirmed = true;
+            Objects.requireNonNull(this.orders.get(row.key())).forEach((waiting) -> waiting.confirmed = true);
             this.calls.restore(row);
             return true;
         }

@@ -206,16 +206,16 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
             local = workerTypes(api, true);
         }
         if (type == null && local.size() != 1) {
-            throw new IllegalArgumentException(local.isEmpty() ? "No entity type implements " + api.getName()
-                    + ". Annotate its class with @HubProcess and an"
-                    + " idleTimeout. If only other members have the class, set processhub.cluster.call-only on this one."
+            throw new IllegalArgumentException(local.isEmpty()
+                    ? "No entity type implements " + api.getName() + ". Annotate its class with @HubEntity."
+                            + " If only other members have the class, set processhub.cluster.call-only on this one."
                     : "The entity types " + local + " all implement " + api.getName()
                             + ". Select one with CallOptions.withEntityType.");
         }
         if (type != null && !local.contains(type) && (this.types.names().contains(type) || !isKnownElsewhere(type))) {
             throw new IllegalArgumentException("This hub has no entity type '" + type + "' that implements "
                     + api.getName() + ". Pass the name of such a type to CallOptions.withEntityType; its class"
-                    + " needs an idleTimeout.");
+                    + " needs @HubEntity.");
         }
         return EntityKeys.of((type != null) ? type : local.getFirst(), id);
     }

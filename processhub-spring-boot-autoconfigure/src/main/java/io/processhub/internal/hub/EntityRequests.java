@@ -21,6 +21,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
+import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.protocol.EntityKeys;
@@ -35,9 +36,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Activates entities, and applies the requests for a child to an entity that runs within
  * a range. Thread-safe.
+ *
+ * @param starts the requests in flight, which the entities of a range share
  */
 record EntityRequests(ChildLocator locator, Requests requests, LocalRanges ranges, EntityDirectory directory,
-        Reactivation reactivation) {
+        Reactivation reactivation, Map<ChildKey, CompletableFuture<StartResult>> starts) {
 
     private static final Executor THREADS = Threads.virtual("processhub-answer")::start;
 
@@ -66,7 +69,9 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
      */
     CompletionStage<@Nullable Claim> start(ChildKey entity) {
         ChildSpec spec = this.locator.isInRange(entity) ? EntityRanges.spec(entity) : EntityKeys.spec(entity);
-        return this.requests.activate(List.of(spec)).thenCompose((result) -> {
+        CompletableFuture<StartResult> request = this.starts.computeIfAbsent(spec.key(),
+                (_) -> this.requests.activate(List.of(spec)));
+        return request.whenComplete((_, _) -> this.starts.remove(spec.key(), request)).thenCompose((result) -> {
             if (result.errors().isEmpty()) {
                 return CompletableFuture.<@Nullable Claim>completedFuture(null);
             }

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -276,7 +277,8 @@ final class HubRun {
                 () -> this.coordinator.quorum().held() && this.coordinator.knowsAllNodes(),
                 (keys) -> this.requests.stopUnchecked(keys, Ending.BY_HUB), reactivation::request);
         this.entityRequests = new EntityRequests(this.locator, this.requests, this.ranges,
-                new EntityDirectory(rules, this.ranges, this.threads, events, cluster), reactivation);
+                new EntityDirectory(rules, this.ranges, this.threads, events, cluster), reactivation,
+                new ConcurrentHashMap<>());
         this.registry = new StatusOverlayRegistry(self.id(), this.view, this.threads, this.entityRequests,
                 () -> this.gate.isOpen() && this.coordinator.quorum().held());
         this.stalls = new StallReports(self.id(), this.coordinator, this.threads, cluster);

@@ -150,7 +150,7 @@ record ChildType(String name, String beanName, Class<?> type, ResolvableType dec
         String subject = "Entity type '" + annotation.value() + "': " + type.getName();
         if (ChildProcess.class.isAssignableFrom(type)) {
             throw new HubStartException(subject + " has an idleTimeout and a run method, so it would never be idle.",
-                    "Remove the idleTimeout, or do not implement ChildProcess.");
+                    "Use @HubProcess without an idleTimeout, or do not implement ChildProcess.");
         }
         if (annotation.value().contains("/")) {
             throw new HubStartException(subject + " has a slash in its name.", "Choose a name without a slash.");

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.ChildContext;
-import io.processhub.HubProcess;
+import io.processhub.HubEntity;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 
@@ -102,7 +102,7 @@ class Notes {
 
     }
 
-    @HubProcess(value = "note", idleTimeout = "1h")
+    @HubEntity("note")
     static class Note extends Base implements NoteApi {
 
         Note(State<String> text, ChildContext<Void> child, ProcessHubTemplate hub) {
@@ -111,7 +111,7 @@ class Notes {
 
     }
 
-    @HubProcess(value = "draft", idleTimeout = "1h", durable = false)
+    @HubEntity(value = "draft", durable = false)
     static class Draft extends Base implements DraftApi {
 
         Draft(State<String> text, ChildContext<Void> child, ProcessHubTemplate hub) {
@@ -120,7 +120,7 @@ class Notes {
 
     }
 
-    @HubProcess(value = "subscriber", idleTimeout = "1h")
+    @HubEntity(value = "subscriber", idleTimeout = "1h")
     static class Subscriber extends Base implements SubscriberApi {
 
         Subscriber(State<String> text, ChildContext<Void> child, ProcessHubTemplate hub) {

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
+import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
@@ -56,6 +59,20 @@ class EntitySimulationTest {
         assertThat(Seeds.sum(SEEDS, (seed) -> Chaos.withEntities(seed, tolerance)))
             .as("calls answered during the faults")
             .isPositive();
+    }
+
+    @Test
+    void rangeStartsDespiteASteadyStreamOfRequestsForIt() {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(1, true));
+        ChildKey entity = EntityKeys.of("wallet", "w0");
+        assertThat(stage.advanceUntil(1000, () -> {
+            stage.simulation().client().activate(stage.a(), entity, (_) -> {
+            });
+            return stage.simulation()
+                .alive()
+                .stream()
+                .anyMatch((node) -> node.active().containsKey(EntityRanges.of(entity)));
+        })).isTrue();
     }
 
     static Stream<PartitionToleranceStrategy> strategies() {

@@ -70,7 +70,7 @@ final class SimRanges {
 
     void start(SimChild child, Effect.StartChild start) {
         HostedRange range = new HostedRange(start, this.ranges.get(child.key()), this::execute,
-                (input) -> this.simulation.scheduler().after(Duration.ZERO, () -> {
+                (input) -> this.simulation.scheduler().after(Duration.ofMillis(3), () -> {
                     if (input instanceof CoordinatorInput.ChildExited exited) {
                         if (this.entities.stream().map(EntityRanges::of).anyMatch(child.key()::equals)) {
                             throw new AssertionError("an entity is active under " + child.key() + ", which has ended");

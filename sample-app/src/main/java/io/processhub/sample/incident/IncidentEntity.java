@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 import io.processhub.ChildContext;
+import io.processhub.HubEntity;
 import io.processhub.HubMessage;
-import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.sample.incident.Incident.Status;
@@ -18,7 +18,7 @@ import org.springframework.transaction.annotation.Transactional;
  * The incidents of one monitor. Each method commits the state, the history row and the
  * escalation message in one transaction, so they agree even if the member is killed.
  */
-@HubProcess(value = "incident", idleTimeout = "1m", retention = "90d")
+@HubEntity(value = "incident", idleTimeout = "1m", retention = "90d")
 @ConditionalOnIncidents
 @Transactional
 class IncidentEntity implements IncidentApi {

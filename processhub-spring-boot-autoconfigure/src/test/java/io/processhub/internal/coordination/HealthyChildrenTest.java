@@ -1,0 +1,30 @@
+package io.processhub.internal.coordination;
+
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Json;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class HealthyChildrenTest {
+
+    private static ChildRecord record(ChildSpec spec) {
+        return new ChildRecord(spec, 1, 1, List.of(), 1, 0);
+    }
+
+    @Test
+    void onlyRangeOfItsTypeDoesNotStandOut() {
+        HealthyChildren healthy = new HealthyChildren();
+        healthy.add(record(ChildSpec.of("feed", "feed", Json.NULL)));
+        ChildKey entity = EntityKeys.of("wallet", "ann");
+        assertThat(healthy.differFrom(record(EntityKeys.spec(entity)), 0)).isTrue();
+        assertThat(healthy.differFrom(record(EntityRanges.spec(entity)), 0)).isFalse();
+    }
+
+}
