@@ -2,6 +2,7 @@ package io.processhub.internal.runtime;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ public final class BackgroundWork {
 
     private final Map<WorkKind, AdmissionPolicy<Task>> policies = new HashMap<>();
 
-    private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
+    private final Set<Consumer<RuntimeException>> aborts = ConcurrentHashMap.newKeySet();
 
     private final BooleanSupplier connectionsScarce;
 
@@ -48,7 +49,8 @@ public final class BackgroundWork {
     public <T extends @Nullable Object> CompletableFuture<T> submit(WorkKind kind, String group,
             Supplier<? extends CompletionStage<T>> work) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        this.results.add(result);
+        Consumer<RuntimeException> abort = result::completeExceptionally;
+        this.aborts.add(abort);
         execute(kind, group, (task) -> {
             try {
                 T value = work.get().toCompletableFuture().join();
@@ -59,7 +61,7 @@ public final class BackgroundWork {
                 task.release();
                 result.completeExceptionally(ex);
             }
-            this.results.remove(result);
+            this.aborts.remove(abort);
         });
         RuntimeException reason = this.closed;
         if (reason != null) {
@@ -131,9 +133,9 @@ public final class BackgroundWork {
             this.closed = reason;
             this.policies.clear();
         }
-        for (CompletableFuture<?> result : this.results) {
-            this.results.remove(result);
-            result.completeExceptionally(reason);
+        for (Consumer<RuntimeException> abort : List.copyOf(this.aborts)) {
+            this.aborts.remove(abort);
+            abort.accept(reason);
         }
     }
 

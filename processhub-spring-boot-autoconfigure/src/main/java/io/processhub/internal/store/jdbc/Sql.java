@@ -60,12 +60,14 @@ public final class Sql {
 
     /** Return one array parameter for each column of some rows. */
     static Object[] textColumns(List<List<Object>> rows) {
-        @Nullable String[][] columns = new String[rows.getFirst().size()][rows.size()];
-        for (int row = 0; row < rows.size(); row++) {
-            for (int column = 0; column < columns.length; column++) {
+        Object[] columns = new Object[rows.getFirst().size()];
+        for (int column = 0; column < columns.length; column++) {
+            @Nullable String[] texts = new String[rows.size()];
+            for (int row = 0; row < texts.length; row++) {
                 Object value = rows.get(row).get(column);
-                columns[column][row] = (value instanceof Null) ? null : value.toString();
+                texts[row] = (value instanceof Null) ? null : value.toString();
             }
+            columns[column] = texts;
         }
         return columns;
     }
