@@ -30,6 +30,7 @@ public final class Benchmarks {
             new Kind("entities", EntityBenchmark.DEFAULTS, EntityBenchmark::measure),
             new Kind("million", EntityBenchmark.MILLION, EntityBenchmark::measure),
             new Kind("overload", OverloadBenchmark.DEFAULTS, OverloadBenchmark::measure),
+            new Kind("memory", EntityBenchmark.MEMORY, EntityBenchmark::measureMemory),
             new Kind("limits", LimitBenchmark.DEFAULTS, LimitBenchmark::measure),
             new Kind("growth", GrowthBenchmark.DEFAULTS, GrowthBenchmark::measure),
             new Kind("import", ImportBenchmark.DEFAULTS, ImportBenchmark::measure),

@@ -32,6 +32,10 @@ public final class EntityBenchmark {
     /** The options of {@code million} and their defaults. */
     public static final Map<String, String> MILLION = defaults("state", "pause,kill,join", 1_000_000, 300);
 
+    /** The options of {@code memory} and their defaults. */
+    public static final Map<String, String> MEMORY = Map.of("runs", "1", "only", "durable,in-memory", "entities",
+            "6000", "heap", "256m");
+
     private static final int CALLERS = 64;
 
     private static final Duration PAUSE = Duration.ofMillis(2500);
@@ -99,6 +103,29 @@ public final class EntityBenchmark {
                 }
             }
         }
+    }
+
+    /**
+     * Write states of 200 KB. All durable ones must be stored, and no acknowledged one
+     * may be lost.
+     */
+    public static void measureMemory(Options options, Report report) throws IOException {
+        for (int run = 0; run < options.number("runs"); run++) {
+            for (String type : options.list("only")) {
+                inNewCluster(options, new Samples(report, "state", options.number("entities")), 3,
+                        (benchmark) -> () -> benchmark.largeStates(type));
+            }
+        }
+    }
+
+    private void largeStates(String type) {
+        double[] counts = this.cluster.first().numbers("large " + type + " " + this.samples.children());
+        String what = "States of 200 KB, " + type;
+        this.samples.add(what + ": stored", "", counts[0]);
+        this.samples.add(what + ": rejected", "", counts[1]);
+        this.samples.add(what + ": heap per member", "MB", sum("heap") / 3e6);
+        require(counts[2] == counts[0], what + ": acknowledged states were lost");
+        require(counts[1] == 0 || !type.equals("durable"), what + ": writes were rejected");
     }
 
     private static void inNewCluster(Options options, Samples samples, int members,

@@ -1,6 +1,7 @@
 package io.processhub.benchmarks.member;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -62,6 +63,9 @@ public final class Population {
         AtomicInteger next = new AtomicInteger(first);
         start(threads, (_) -> {
             for (int id = next.getAndIncrement(); id < first + count; id = next.getAndIncrement()) {
+                if (id % 10_000 == 0) {
+                    System.err.println(Instant.now() + " Calling entity " + id);
+                }
                 call(id);
             }
         });

@@ -71,6 +71,7 @@ public class SqlMember {
                 (id, options) -> hub.entity(Purse.class, id, options).deposit(),
                 (id) -> hub.entity(Purse.class, id).lastDepositAt())
             .offer(console);
+        new LargeStates(hub).offer(console);
         new Population((id) -> hub.entity(Purse.class, id).deposit()).offer(console);
         console.on("quorum-losses", (_) -> context.getBean(SqlMember.class).quorumLosses.get());
         new Load(hub, context.getBean(JdbcTemplate.class)).offer(console);
