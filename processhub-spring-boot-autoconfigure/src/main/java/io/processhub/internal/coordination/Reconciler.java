@@ -11,6 +11,7 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumProtocol;
 import io.processhub.internal.registry.Registry;
@@ -115,7 +116,9 @@ final class Reconciler {
             this.quorum.grants().releaseUnused(keys);
         }
         this.quarantine.flush();
-        this.registry.calls().flush();
+        if (limit >= Outbox.BATCH || this.member.work().isEmpty() || !this.registry.calls().mayLinger()) {
+            this.registry.calls().flush();
+        }
 
     }
 

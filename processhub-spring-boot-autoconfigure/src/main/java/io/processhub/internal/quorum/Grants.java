@@ -39,7 +39,7 @@ public final class Grants {
      * The maximum number of grants that are requested at a time, because lease renewals
      * queue behind them.
      */
-    private static final int MAX_IN_FLIGHT = 1000;
+    private static final int MAX_IN_FLIGHT = Outbox.BATCH / 2;
 
     private final LocalMember member;
 

@@ -83,6 +83,12 @@
  * of the other members are suspended rather than stopped. Neither delay affects safety,
  * because a child is active only while its lease is valid.
  * <p>
+ * <b>A new voter votes provisionally</b> while it reads the grants, so that leases do not
+ * wait for the table. It records the holder's children and reserves them like any voter,
+ * but grants nothing. The renewal also needs a voter that knows every grant, which
+ * reports the children that another member holds. Earlier versions read a provisional
+ * vote as a rejection.
+ * <p>
  * <b>Members of an earlier version</b> use the same messages and the same database row.
  * They never promise, and they wait for the whole outage time on the arbiter's clock.
  * That wait does not end before all voters have stopped, unless the clock is set forward.

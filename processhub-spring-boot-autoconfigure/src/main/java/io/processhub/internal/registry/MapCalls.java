@@ -1,5 +1,7 @@
 package io.processhub.internal.registry;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MapCalls {
 
+    private static final Duration MAX_LINGER = Duration.ofMillis(250);
+
     private final LocalMember member;
 
     private final RegistryView view;
@@ -43,6 +47,9 @@ public final class MapCalls {
      * transfer. An entry is removed when its child starts.
      */
     private final Map<ChildKey, Taken> taken = new HashMap<>();
+
+    /** When the oldest unsent command was added. */
+    private Instant collectingSince = Instant.MIN;
 
     private long count;
 
@@ -97,6 +104,7 @@ public final class MapCalls {
      * (see {@link #isBusy}).
      */
     public void add(RegistryCommand command) {
+        this.collectingSince = this.next.isEmpty() ? this.member.now() : this.collectingSince;
         this.busy.add(command.key());
         this.next.put(command.key(), command);
         if (command instanceof RegistryCommand.Create create) {
@@ -113,6 +121,14 @@ public final class MapCalls {
         if (known != null && known.isSettled() && !ChildTraits.of(known.key()).stateOutlivesRecord()) {
             this.taken.put(known.key(), new Taken(create.apply(known).epoch(), true, known.removedAt()));
         }
+    }
+
+    /**
+     * Return whether the unsent commands may wait for more. A batch costs an operation
+     * for each bucket, however few commands it has.
+     */
+    public boolean mayLinger() {
+        return this.next.size() < Outbox.BATCH / 2 && this.member.now().isBefore(this.collectingSince.plus(MAX_LINGER));
     }
 
     /** Send the commands added since the last call. */

@@ -210,6 +210,15 @@ public final class CoordinatorHarness {
         this.effects.addAll(this.coordinator.on(List.of(signals), this.now));
     }
 
+    /**
+     * Run one iteration that reconciles at most the given number of children, and return
+     * whether more remain.
+     */
+    boolean step(int limit, CoordinatorInput signal) {
+        this.effects.addAll(this.coordinator.on(List.of(signal), this.now, limit));
+        return this.coordinator.hasBacklog();
+    }
+
     void receive(Message message) {
         receive(new CoordinatorInput.Received(message));
     }
@@ -221,6 +230,10 @@ public final class CoordinatorHarness {
     void join(Member member) {
         nodes(A, member);
         receive(new Message.Hello(member, true, false, false, false));
+    }
+
+    void advance(Duration duration) {
+        this.now = this.now.plus(duration);
     }
 
     void tickAfter(Duration duration) {

@@ -57,6 +57,33 @@ class ExpiredLeaseTest {
     }
 
     @Test
+    void manyChildrenAreGrantedAndStoppedInPartsThatDoNotDelayVotes() {
+        pass(200);
+        this.one.receive(
+                new CoordinatorInput.Start(1, CoordinatorHarness.specs(6000), List.of(), true, Duration.ofSeconds(5)));
+        for (int i = 0; i < 40; i++) {
+            pass(1);
+            assertThat(this.one.sent(CoordinatorHarness.A, VotingMessage.GrantRequest.class)
+                .stream()
+                .mapToInt((request) -> request.grants().size())
+                .sum()).isLessThanOrEqualTo(2500);
+        }
+        assertThat(this.one.take(Effect.StartChild.class)).hasSize(6000);
+        while (this.one.isQuorumHeld()) {
+            this.one.advance(Duration.ofMillis(50));
+            this.one.step(0, new CoordinatorInput.Tick());
+        }
+        int stopped = 0;
+        for (boolean more = true; more;) {
+            more = this.one.step(50, new CoordinatorInput.Tick());
+            List<Effect.StopChild> stops = this.one.take(Effect.StopChild.class);
+            assertThat(stops).hasSizeLessThanOrEqualTo(50);
+            stopped += stops.size();
+        }
+        assertThat(stopped).isEqualTo(6000);
+    }
+
+    @Test
     void childrenRestartedAfterQuorumReturnsAreLoggedTogether() {
         pass(200);
         this.one.receive(

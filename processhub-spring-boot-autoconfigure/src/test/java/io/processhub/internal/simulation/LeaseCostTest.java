@@ -121,7 +121,7 @@ class LeaseCostTest {
     }
 
     @Test
-    void votersThatAreStillReadingConfirmNoLeaseByThemselvesAndReplaceTheOthers() {
+    void votersThatAreStillReadingReplaceTheOthersIfThoseCrash() {
         delay(VotingMessage.TableResponse.class, DelayRule.LOST);
         List<SimNode> joined = List.of(this.simulation.join(), this.simulation.join());
         this.cluster.await("a new voter", () -> this.a.quorum().required() > 3);
