@@ -1,4 +1,4 @@
-# Prometheus alerting rules. See docs/operations.md for how to respond to each alert. Tested by alerts-test.yaml.
+# Prometheus alerting rules. See docs/production/operations.md for how to respond to each alert. Tested by alerts-test.yaml.
 # A hub that was deliberately stopped or drained reports NaN, which matches none of the comparisons below.
 groups:
   - name: processhub

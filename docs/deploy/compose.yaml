@@ -1,4 +1,4 @@
-# Runs three instances of the sample application's jar on PostgreSQL. See docs/deployment.md.
+# Runs three instances of the sample application's jar on PostgreSQL. See docs/production/deployment.md.
 services:
   app:
     image: eclipse-temurin:25-jre

@@ -1,4 +1,4 @@
-# Runs three members in Kubernetes. docs/deployment.md explains the settings.
+# Runs three members in Kubernetes. docs/production/deployment.md explains the settings.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: feeds}

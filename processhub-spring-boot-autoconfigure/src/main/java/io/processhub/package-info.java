@@ -13,7 +13,8 @@
  * Applications can observe the hub through {@link ProcessHubEvent events}, and can
  * replace its policies by implementing strategy interfaces such as
  * {@link DistributionStrategy}. The packages under {@code io.processhub.internal} are not
- * part of the API. {@code DESIGN.md} in the source repository explains how they work.
+ * part of the API. {@code docs/contributing/design.md} in the source repository explains
+ * how they work.
  */
 @NullMarked
 package io.processhub;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Checks that the types mentioned in {@code DESIGN.md} exist. */
+/** Checks that the types mentioned in {@code docs/contributing/design.md} exist. */
 class DesignDocumentTest {
 
     /** Matches a type name in backticks, optionally followed by a method call. */
@@ -30,7 +30,7 @@ class DesignDocumentTest {
                 names(DECLARED, file).forEach(declared::add);
             }
         }
-        assertThat(names(NAMED, Path.of("..", "DESIGN.md"))).isNotEmpty().isSubsetOf(declared);
+        assertThat(names(NAMED, Path.of("../docs/contributing/design.md"))).isNotEmpty().isSubsetOf(declared);
     }
 
     private static List<String> names(Pattern pattern, Path file) throws IOException {

@@ -123,7 +123,7 @@ class DeploymentTest {
      */
     private static List<String> documentedCommands() {
         return Pattern.compile("^curl localhost:8081(\\S+)", Pattern.MULTILINE)
-            .matcher(Snippet.read(Snippet.ROOT.resolve("docs/deployment.md")))
+            .matcher(Snippet.read(Snippet.ROOT.resolve("docs/production/deployment.md")))
             .results()
             .map((command) -> command.group(1))
             .toList();

@@ -1,12 +1,16 @@
 package io.processhub.docs;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -30,6 +34,36 @@ class LinksTest {
             .results()
             .filter((link) -> !resolves(document, link))
             .map(MatchResult::group)).isEmpty();
+    }
+
+    /**
+     * Log messages, alerts, scripts and Javadoc name a page by its path from the root.
+     */
+    @Test
+    void everyPageThatASourceFileNamesExists() {
+        Pattern page = Pattern.compile("(?<![\\w/])(docs/[\\w/-]+\\.\\w+)(?:#([\\w-]+))?");
+        try (Stream<Path> files = Stream
+            .of(".ci", "docs/deploy", "benchmarks/src", "sample-app/src",
+                    "processhub-spring-boot-autoconfigure/src/main")
+            .flatMap(LinksTest::textFiles)) {
+            assertThat(files.flatMap((file) -> page.matcher(Snippet.read(file)).results())).isNotEmpty()
+                .filteredOn((link) -> !resolves(Snippet.ROOT.resolve("README.md"), link))
+                .map(MatchResult::group)
+                .isEmpty();
+        }
+    }
+
+    private static Stream<Path> textFiles(String folder) {
+        try (Stream<Path> files = Files.walk(Snippet.ROOT.resolve(folder))) {
+            return files
+                .filter((file) -> Files.isRegularFile(file)
+                        && file.getFileName().toString().matches("[^.]*|.*\\.(java|js|json|html|sql|ya?ml)"))
+                .toList()
+                .stream();
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     private static boolean resolves(Path document, MatchResult link) {

@@ -56,7 +56,7 @@ class ManifestTest {
         assertThat(this.pod.at("/spec/volumes").valueStream().filter((volume) -> !volume.has("secret")))
             .allSatisfy((volume) -> assertThat(this.manifests)
                 .anyMatch((manifest) -> isNamed(manifest, "ConfigMap", volume.at("/configMap/name").asString())));
-        assertThat(Snippet.read(Snippet.ROOT.resolve("docs/deployment.md")))
+        assertThat(Snippet.read(Snippet.ROOT.resolve("docs/production/deployment.md")))
             .contains("create secret generic " + this.container.at("/envFrom/0/secretRef/name").asString() + " ");
         assertThat(this.container.path("env").toString())
             .contains("\"file:" + this.container.at("/volumeMounts/0/mountPath").asString() + "/\"");

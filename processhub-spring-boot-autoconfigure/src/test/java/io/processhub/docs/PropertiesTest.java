@@ -19,13 +19,13 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Generates {@code docs/properties.md} from the configuration metadata. As with source
- * formatting, a local build rewrites the file, and a build with {@code CI} set requires
- * it to be up to date.
+ * Generates {@code docs/reference/properties.md} from the configuration metadata. As with
+ * source formatting, a local build rewrites the file, and a build with {@code CI} set
+ * requires it to be up to date.
  */
 class PropertiesTest {
 
-    private static final Path PAGE = Snippet.ROOT.resolve("docs").resolve("properties.md");
+    private static final Path PAGE = Snippet.ROOT.resolve("docs/reference/properties.md");
 
     /** Sorts the {@code processhub} groups first. */
     private static final Comparator<String> ORDER = Comparator.comparing((String group) -> !group.startsWith("process"))
@@ -46,7 +46,8 @@ class PropertiesTest {
         if (System.getenv("CI") == null) {
             Files.writeString(PAGE, page);
         }
-        assertThat(Snippet.read(PAGE)).as("docs/properties.md: run PropertiesTest locally and commit the result")
+        assertThat(Snippet.read(PAGE))
+            .as("docs/reference/properties.md: run PropertiesTest locally and commit the result")
             .isEqualTo(page);
     }
 

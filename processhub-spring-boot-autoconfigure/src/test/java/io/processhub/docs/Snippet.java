@@ -25,9 +25,9 @@ record Snippet(String place, String language, String text) {
 
     /** Return all documents for users and contributors. */
     static List<Path> documents() {
-        try (Stream<Path> pages = Files.list(ROOT.resolve("docs"))) {
+        try (Stream<Path> pages = Files.walk(ROOT.resolve("docs"))) {
             return Stream
-                .concat(Stream.of("README.md", "DESIGN.md", "CHANGELOG.md", "CONTRIBUTING.md", "sample-app/README.md")
+                .concat(Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "sample-app/README.md")
                     .map(ROOT::resolve), pages.filter((page) -> page.toString().endsWith(".md")).sorted())
                 .toList();
         }

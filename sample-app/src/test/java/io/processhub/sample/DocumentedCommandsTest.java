@@ -39,7 +39,7 @@ class DocumentedCommandsTest extends OneMemberTest {
     }
 
     static List<Path> documents() throws IOException {
-        try (Stream<Path> pages = Files.list(Path.of("..", "docs"))) {
+        try (Stream<Path> pages = Files.walk(Path.of("..", "docs"))) {
             return Stream.concat(Stream.of(Path.of("README.md")), pages)
                 .filter((page) -> page.toString().endsWith(".md") && !commands(page).isEmpty())
                 .toList();

@@ -8,7 +8,7 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 
-/** The child that docs/testing.md tests. */
+/** The child that docs/guides/testing.md tests. */
 @HubProcess("trade-feed")
 class TradeFeed implements ChildProcess<TradeFeed.Args>, Handover<TradeFeed.Position>, MessageReceiver<String> {
 

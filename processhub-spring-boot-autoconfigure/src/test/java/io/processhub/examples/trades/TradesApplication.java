@@ -3,7 +3,7 @@ package io.processhub.examples.trades;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** The application that docs/testing.md tests. */
+/** The application that docs/guides/testing.md tests. */
 @SpringBootApplication
 class TradesApplication {
 

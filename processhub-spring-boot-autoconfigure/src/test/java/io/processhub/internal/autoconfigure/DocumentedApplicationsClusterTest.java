@@ -38,7 +38,7 @@ class DocumentedApplicationsClusterTest {
     @Tag("extended")
     void severalHubsExampleRuns(@TempDir Path directory) throws IOException {
         ConfigurableApplicationContext application = this.applications.start(TwoHubsApplication.class,
-                settings(directory, "configuration.md", "## Several hubs"));
+                settings(directory, "reference/configuration.md", "## Several hubs"));
         assertThat(application.getBeansOfType(ProcessHubTemplate.class)).containsOnlyKeys("games", "prices");
         assertThat(application.getBean(ProcessHubTemplate.class)).isSameAs(application.getBean("prices"));
         HubSettings prices = application.getBean("pricesHubSettings", HubSettings.class);
@@ -52,7 +52,7 @@ class DocumentedApplicationsClusterTest {
 
     @Test
     void quickStartSurvivorRunsAllFourChildren(@TempDir Path directory) throws IOException {
-        String settings = settings(directory, "quick-start.md", "application.yml");
+        String settings = settings(directory, "getting-started/quick-start.md", "application.yml");
         ProcessHubTemplate hub = this.applications.start(FeedsApplication.class, settings)
             .getBean(ProcessHubTemplate.class);
         ConfigurableApplicationContext other = this.applications.start(FeedsApplication.class, settings);
