@@ -76,6 +76,23 @@ public final class CallOptions {
      * with a {@link State}, retain a key for {@code processhub.durability.key-retention}.
      * Any other child retains its 1,000 most recent keys for up to 24 hours, and fewer if
      * their replies exceed 256 KB in total.
+     * <p>
+     * The longer retention needs the {@code jdbc} store and its table
+     * {@code PROCESSHUB_KEY}, which has one row per key. Otherwise, all keys and their
+     * replies are rewritten with every state.
+     * <p>
+     * Renaming or moving the interface does not affect stored keys. Renaming the method,
+     * or adding its first overload, can. The comparison of arguments ignores the element
+     * order in an argument that may contain a set, the scale of numbers and {@code null}
+     * properties. With {@code processhub.calls.propagate-authentication}, another user's
+     * call with the same key is authorized and executed separately. With
+     * {@code Handover}, a call that saves nothing can also run again after a crash.
+     * <p>
+     * The state can be stored before the reply if the method returns a future or commits
+     * a transaction of its own, or if a {@code Handover} calls {@code saveAndWait} or is
+     * {@code @Concurrent}. If the member crashes between the two writes, the retry finds
+     * the key without a reply. It then fails with {@code TIMED_OUT} instead of running
+     * the method twice.
      * @param key the key, at most {@value #MAX_KEY_LENGTH} characters
      * @return the modified copy
      * @throws IllegalArgumentException if the key is blank or too long
@@ -94,6 +111,17 @@ public final class CallOptions {
      * Make a client proxy throw the exceptions in a method's {@code throws} clause as
      * their own type instead of as a {@link ChildCallException}. Entity proxies always do
      * so.
+     * <p>
+     * A method can also declare framework and JDK exceptions.
+     * {@code ResponseStatusException} and {@code ErrorResponseException} keep their
+     * status, headers and body, and {@code AccessDeniedException} covers denials by
+     * {@code @PreAuthorize}. A field of a Spring or Jakarta exception that JSON cannot
+     * represent arrives empty. If your own exception has such a field, mark it
+     * {@code transient}; otherwise, the caller receives a {@code ChildCallException}.
+     * <p>
+     * An exception that is stored under an idempotency key keeps its type if you move
+     * its class, but not if you rename it. A subclass of the declared exception must
+     * stay below the same two top package levels, such as {@code com.example}.
      * @return the modified copy
      */
     public CallOptions withDeclaredExceptions() {

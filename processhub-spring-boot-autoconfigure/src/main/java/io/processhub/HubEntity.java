@@ -12,6 +12,38 @@ import org.springframework.core.annotation.AliasFor;
  * Declares an entity type: a {@link HubProcess} whose instances are activated by their
  * first call and passivated when they are idle. The class implements an interface that
  * declares its calls, and has no {@code run} method.
+ * <p>
+ * This annotation is equivalent to {@link HubProcess} with an {@code idleTimeout}. An
+ * entity keeps its data in a {@link State}, or in its own fields with {@link Handover}
+ * and {@link ChildContext#save save}.
+ *
+ * <h2>Passivation</h2>
+ * <p>
+ * A call that arrives during passivation activates the entity again.
+ * {@code processhub.max-active-entities} is checked one to ten times per second, so a
+ * burst can exceed it briefly. The entity's epoch increases with every activation, but
+ * not with an ordinary restart of an active entity.
+ * <p>
+ * Before the hub passivates a {@code Handover}, it stores the result of
+ * {@code exportState} if that has changed since the activation or the last save. The
+ * unsaved changes of a {@code Handover} survive a planned move, but not a crash or a
+ * lost quorum. A call that only reads never changes the stored state.
+ *
+ * <h2>Deletion</h2>
+ * <p>
+ * If an entity with a {@code State} in the {@code jdbc} store deletes itself, the
+ * idempotency key of that call is kept. If a deleted entity is not durable, the hub
+ * remembers the deletion in memory for at least ten minutes, and for a day while a
+ * member is missing. This prevents a member that was disconnected from bringing the
+ * entity back.
+ *
+ * <h2>Network partitions</h2>
+ * <p>
+ * Use the {@code database} preset or a quorum strategy, so that only one side of a
+ * network partition runs entities. Under the default strategy, {@code divergence}, both
+ * sides activate the entity. For a durable entity, the database still accepts the writes
+ * of only one instance at a time. However, calls fail more often, and the other instance
+ * can return outdated state and miss a newer alarm.
  *
  * @see ProcessHubOperations#entity(Class, String)
  * @see State
@@ -47,6 +79,11 @@ public @interface HubEntity {
 
     /**
      * Alias for {@link HubProcess#retention()}.
+     * <p>
+     * Each member checks up to 500 entities of the type per second, and deletes those in
+     * its own ranges. Between passes it waits for a tenth of the retention, at most an
+     * hour. An entity is activated for its deletion. If the time of an entity's last
+     * write is unknown, its retention begins with the first check.
      * @return the retention, or an empty string to retain entities forever
      */
     @AliasFor(annotation = HubProcess.class)

@@ -10,6 +10,40 @@ import org.jspecify.annotations.Nullable;
  * A call that is stored and executed later, exactly once. Instances are immutable; each
  * method that sets an option returns a modified copy.
  *
+ * <h2>Changing the receiver's interface</h2>
+ * <p>
+ * A stored message names its method and the simple names of the parameter types. You can
+ * rename or move the interface. Keep a method until its last message has been delivered,
+ * and add a new method instead of changing what its arguments mean. To rename a field of
+ * an argument, add {@code @JsonAlias("formerName")}. To remove one, name it in
+ * {@code @JsonIgnoreProperties}.
+ *
+ * <h2>Delivery and backlogs</h2>
+ * <p>
+ * Delivery begins right after the commit. A poll every second finds delayed messages,
+ * retries, and those whose sender crashed. After a lost notification or a takeover, a
+ * message can wait one second for every 5,000 that are due in the hub.
+ * <p>
+ * A member serves between 4 and 256 receivers of a type at once. The number grows while
+ * there is spare capacity, and falls while the CPU is busy, a HikariCP pool is 80 % in
+ * use, or transactions wait for another pool. A method that has run for 10 s no longer
+ * counts. Each type has its own limit, and new messages have another. The receivers in a
+ * backlog take turns of up to 0.2 s.
+ * <p>
+ * Different receivers share queries and commits, unless their methods are
+ * {@code @Transactional}. The messages of one receiver commit one by one, because each
+ * sees only committed state.
+ * <p>
+ * Members count a receiver's due messages in the background, so each can exceed
+ * {@code processhub.messages.max-backlog} by 1 % and a second's worth. {@code send} runs
+ * a query only to confirm a rejection.
+ *
+ * <h2>Reactive transactions</h2>
+ * <p>
+ * Sending a message in a reactive transaction fails. To detect this, the hub adds
+ * Reactor hooks to applications that can have such transactions. They do not follow work
+ * to your own executors or coroutine dispatchers.
+ *
  * @see ProcessHubOperations#send(HubMessage)
  */
 public final class HubMessage {
@@ -129,6 +163,9 @@ public final class HubMessage {
     /**
      * Set the message to send if this one becomes a dead letter, such as a refund. At
      * most one of the two takes effect.
+     * <p>
+     * A compensated dead letter cannot be retried, and is deleted
+     * {@code processhub.durability.key-retention} after it was due.
      * @param compensation a message without a delay, a name or a compensation of its own
      * @return the modified copy
      * @throws IllegalArgumentException if the compensation has such an option

@@ -8,6 +8,60 @@ import java.lang.reflect.Type;
  * <p>
  * A bean of this type replaces the built-in JSON serializer. All members must use the
  * same serializer, and it must be thread-safe.
+ * <p>
+ * A custom serializer must handle versions and unknown fields itself. The hub checks
+ * only readability where you define the format: with a {@code StateSerializer}, a custom
+ * Jackson serializer, {@code @JsonValue} or {@code @JsonFormat}. The same applies to a
+ * state that another thread modifies during the save.
+ *
+ * <h2>The built-in JSON format</h2>
+ * <p>
+ * The following rules apply to state, and also to arguments, messages and replies, which
+ * are always JSON.
+ * <p>
+ * Numbers, strings, enums, all {@code java.time} types, {@code UUID}, {@code URI},
+ * {@code DataSize}, {@code Optional}, arrays, collections, maps, and records of these
+ * arrive unchanged: {@code 1.50} stays {@code 1.50}, and a number can have a million
+ * digits. So do Kotlin data classes (including default values), value classes, sealed
+ * types and {@code Pair}, if {@code tools.jackson.module:jackson-module-kotlin} is on
+ * the classpath. A value of a sealed interface keeps its concrete type, also in a list.
+ * An interface that is not sealed needs Jackson's {@code @JsonTypeInfo} and
+ * {@code @JsonSubTypes}.
+ * <p>
+ * A value declared as {@code Set} or {@code Map} arrives as a {@code LinkedHashSet} or
+ * {@code LinkedHashMap}, in the same order. To keep sorting new elements, declare
+ * {@code SortedSet} or {@code SortedMap}. A value declared as {@code Object}, also in a
+ * map, arrives as a {@code String}, {@code Boolean}, {@code List} or {@code Map}, or as
+ * the smallest number type that holds it exactly.
+ * <p>
+ * A {@code Calendar} arrives in UTC; to keep the zone, use {@code ZonedDateTime}. A
+ * relative path or file stays relative, so each member resolves it against its own
+ * directory. Several references to one object arrive as separate copies, unless the
+ * class has {@code @JsonIdentityInfo}.
+ * <p>
+ * A class needs getters, and either setters or a {@code @JsonCreator} constructor. The
+ * properties that the getters expose are transferred. A final mutable collection,
+ * {@code AtomicLong}, {@code AtomicInteger} or {@code AtomicBoolean} needs only a getter
+ * with the name of its field. Properties excluded with {@code @JsonIgnore},
+ * {@code @JsonIgnoreProperties} or {@code access = WRITE_ONLY} are not transferred, even
+ * within one member.
+ * <p>
+ * An object in which Jackson finds no property, such as a {@code BitSet}, is rejected if
+ * it holds data. An object that holds no data, such as an empty marker message, needs no
+ * Jackson properties. The hub accepts the object if its fields equal those of a newly
+ * constructed instance. The receiver gets a new instance.
+ * <p>
+ * Records can be map keys, even with several components. JSON allows only strings as map
+ * keys, so a record that is a key is converted to a string. Normally, that string holds
+ * the record's JSON, such as {@code {"code":"x"}} for {@code record Isin(String code)}.
+ * If a constructor can recreate the record from its {@code toString()} value, that value
+ * is used instead.
+ * <p>
+ * Arguments that are declared in the configuration are bound like Spring Boot
+ * configuration properties. Unlike arguments passed in code, they cannot use sealed
+ * types or Kotlin value classes. If you pass a child's arguments as a map or as JSON,
+ * give a value for every primitive number, such as an {@code int}. A missing value is
+ * rejected instead of becoming zero.
  *
  * @see Handover
  */

@@ -13,6 +13,37 @@ import org.jspecify.annotations.Nullable;
  * Declares the version of a state class. A class without this annotation has version 1.
  * Later versions are stored as the JSON property {@code "@version"}. A member rejects a
  * state that is newer than it can read, and leaves it intact.
+ *
+ * <h2>Changes to stored classes</h2>
+ * <p>
+ * Moving any class, or renaming one that is not a sealed subtype, does not affect stored
+ * state. A moved subtype is found by its simple name, which must be unique within the
+ * sealed type.
+ * <p>
+ * If you remove or rename a field, a {@link State} needs a migration. A {@code Handover}
+ * ignores the stored value and loses it with the next save; the hub logs the names once
+ * per class. To read a renamed field, add {@code @JsonAlias("formerName")}.
+ * <p>
+ * If a stored state cannot be read, for example after an upgrade, the child fails with
+ * an error that gives the reason. The hub retains the state for an application version
+ * that can read it. To discard the state, stop the child and start it again, or override
+ * {@code Handover.beginsWithout} to return {@code true}. An entity can be repaired or
+ * deleted.
+ *
+ * <h2>Values sent between application versions</h2>
+ * <p>
+ * A receiver ignores a property that only the sender's newer version has. However, a
+ * {@code State} is rejected, a stored message waits for a version that can read it, and
+ * {@code tell} and {@code ask} are rejected if the value is a subclass.
+ * <p>
+ * A property that the sender's older version lacks arrives as {@code null}, zero or
+ * {@code false}. To reject the value instead, use
+ * {@code @JsonProperty(required = true)}.
+ * <p>
+ * If an object has an unknown property and also lacks one, a call's argument or reply is
+ * rejected, because a field may have been renamed. For a child's arguments and a
+ * {@code Handover}, the hub logs a warning. Add {@code @JsonAlias}, or name the property
+ * in {@code @JsonIgnoreProperties}.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -13,6 +13,24 @@ import org.springframework.beans.factory.annotation.Qualifier;
  * ProcessHub. Without it, hubs use the application's primary {@code DataSource}. Declare
  * the bean with {@code @Bean(defaultCandidate = false)}, so that it does not replace the
  * one that Spring Boot configures.
+ * <p>
+ * The bean applies to the stores and the arbiter of all hubs. With or without it, a hub
+ * opens its own connections on demand where it can, and tries to reconnect several times
+ * per second during an outage. For HikariCP, they have the pool's driver properties,
+ * current credentials, schema, catalog, {@code connection-init-sql} and
+ * {@code max-lifetime}. The hub also opens its own if there is no pool, as with
+ * {@code DriverManagerDataSource} or an {@code EmbeddedDatabase}.
+ * <p>
+ * With a proxy, wrapper or routing {@code DataSource} around HikariCP, the hub opens its
+ * own connections if a check at startup finds that they have the same URL, user and
+ * schema and can read the tables. They bypass the wrapper, but follow a change of the
+ * default route. If that check fails, or the database is down at startup, the hub shares
+ * the pool.
+ * <p>
+ * The hub also shares any other kind of pool, and every pool if
+ * {@code processhub.durability.connections} is 0. It then logs a warning at startup,
+ * unless the bean has this qualifier. A write that gets no connection fails with the
+ * pool's name.
  */
 @Target({ ElementType.FIELD, ElementType.METHOD, ElementType.PARAMETER, ElementType.TYPE, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)

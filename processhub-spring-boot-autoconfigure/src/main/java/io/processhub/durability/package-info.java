@@ -1,5 +1,96 @@
 /**
  * JDBC storage for durable children and their state.
+ *
+ * <h2>Scripts</h2>
+ * <p>
+ * The script {@code R__processhub.sql} in {@code io/processhub/schema/<vendor>} creates
+ * all tables. To create only some, run the following scripts from this package in this
+ * order, where {@code *} is {@code h2}, {@code postgresql} or {@code mysql} (also for
+ * MariaDB).
+ * <p>
+ * {@code schema-*.sql} creates the tables for children and their checkpoints, without
+ * which the application fails to start. {@code entity-*.sql} creates
+ * {@code PROCESSHUB_ENTITY}, which durable entity types require. The optional
+ * {@code transaction-*.sql} creates {@code PROCESSHUB_KEY}, {@code PROCESSHUB_MESSAGE}
+ * and two more columns in {@code PROCESSHUB_ENTITY}. {@code arbiter-*.sql} creates the
+ * table that the {@code database} strategy requires. {@code member-*.sql} creates
+ * {@code PROCESSHUB_MEMBER}, which discovery and generated keys require.
+ * <p>
+ * The MySQL scripts choose the collation through a session variable, so run each script
+ * on one connection. With {@code initialize-schema: always}, a member executes no DDL if
+ * the tables and the index exist. MySQL and MariaDB need no particular driver options:
+ * {@code useServerPrepStmts}, {@code useAffectedRows} and
+ * {@code rewriteBatchedStatements} may be on or off.
+ *
+ * <h2>Connections</h2>
+ * <p>
+ * {@link io.processhub.durability.ProcessHubDataSource} describes the hub's own
+ * connections. In an application that uses {@code State}, children borrow from
+ * {@code <pool name>-processhub-reserve} while a HikariCP pool is exhausted.
+ * {@code processhub.durability.connections} sets its size, and {@code 0} turns it off.
+ * Other threads never use the reserve, and the pool's meters do not count its
+ * connections.
+ * <p>
+ * A pool gets a reserve if it is a bean, a target of Spring's routing or delegating data
+ * sources, or what a transaction manager's {@code DataSource} unwraps to when a child
+ * begins a transaction. The reserve reads private fields of HikariCP 7. If they are
+ * missing, the hub logs a warning and runs without it.
+ * <p>
+ * If a call to a child with {@code State} waits for a connection, and no child on that
+ * member has been able to begin a transaction for
+ * {@code processhub.durability.time-limit} (at least 3 s), the call fails with
+ * {@code No child has obtained a database connection}.
+ * <p>
+ * The hub does not fetch a lazy connection, such as that of
+ * {@code LazyConnectionDataSourceProxy}, before your first statement or the commit. A
+ * child can therefore choose its tenant within the transaction. Outside a child,
+ * {@code send} is itself a statement.
+ *
+ * <h2>Locks</h2>
+ * <p>
+ * A member that freezes during a single statement leaves no lock. If it freezes during
+ * one of the hub's short transactions, the database ends that transaction after
+ * {@code processhub.durability.time-limit}. An H2 server cannot do that, so those
+ * children cannot be started, stopped or saved until the member's connection closes.
+ * <p>
+ * If another session locks a child's row, the writes of that child fail. Saves in the
+ * same batch are delayed once, by about a tenth of {@code time-limit}. Background
+ * checkpoints of other children reach the database some seconds late. If the default
+ * isolation level is {@code serializable}, the hub's own connections use
+ * {@code read committed} or retry.
+ * <p>
+ * {@code processhub.durability.transaction-idle-timeout} limits the time between two
+ * statements of a child's Spring transaction. A shorter idle timeout of your own stays
+ * in force. The hub's ends with the transaction, before any {@code afterCommit}
+ * callback. The hub's planner and lock settings apply only to its own statements. The
+ * idle timeout has two gaps: on a lazy connection, Hibernate's {@code doWork} does not
+ * start it; and on MySQL or MariaDB with a JPA provider other than Hibernate, it ends
+ * just before the commit.
+ *
+ * <h2>Dead connections</h2>
+ * <p>
+ * Once a child's Spring transaction is older than
+ * {@code processhub.durability.time-limit}, the hub checks every second whether the
+ * database still has its session. If it does not, the hub aborts the connection, which
+ * fails the transaction. A long statement is not affected. Behind a proxy such as
+ * PgBouncer, and for a read-only transaction, the hub aborts the connection only if
+ * another server has taken over.
+ * <p>
+ * On PostgreSQL, the hub also closes a child's connection that turns out to be
+ * read-only, such as one to the former primary. On MySQL and MariaDB, the pool keeps it
+ * until its {@code max-lifetime}. HikariCP needs several seconds to discard each dead
+ * idle connection, which delays the first transactions after the failover.
+ *
+ * <h2>Rows that are not states</h2>
+ * <p>
+ * An entity without a state has an empty row while it is active. The hub removes those
+ * that a crash leaves. A row of {@code PROCESSHUB_KEY} whose key is all zeros records
+ * that a state was deleted, so that other members do not report it as lost. It expires
+ * like any key.
+ * <p>
+ * Rows of {@code PROCESSHUB_STATE} whose {@code hub_id} begins with {@code @cluster/}
+ * are not states. Each running member updates one every 3 s, so that members can report
+ * a second cluster on the same tables.
  */
 @NullMarked
 package io.processhub.durability;

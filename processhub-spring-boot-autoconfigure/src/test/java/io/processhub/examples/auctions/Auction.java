@@ -5,10 +5,10 @@ import java.time.Instant;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
-import io.processhub.HubProcess;
+import io.processhub.HubEntity;
 import io.processhub.State;
 
-@HubProcess(value = "auction", idleTimeout = "10m")
+@HubEntity("auction")
 class Auction implements AuctionApi, AlarmListener {
 
     private final State<Status> state;

@@ -1,14 +1,14 @@
 package io.processhub.examples.shop;
 
 import io.processhub.ChildContext;
+import io.processhub.HubEntity;
 import io.processhub.HubMessage;
-import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 
 import org.springframework.transaction.annotation.Transactional;
 
-@HubProcess(value = "wallet", idleTimeout = "10m")
+@HubEntity("wallet")
 class Wallet implements WalletApi {
 
     private final State<Balance> balance;
