@@ -23,6 +23,10 @@ import org.springframework.http.HttpHeaders;
  * If no such instance is found, all instances are returned and the load balancer chooses
  * one. This happens if the header is absent, the child does not exist, no member
  * currently runs it, or the service registry does not list that member yet.
+ * <p>
+ * The auto-configuration wraps only the supplier of the application's own service. If
+ * you build the supplier chain manually, add this supplier where you need it. Every
+ * routed request queries the delegate for the instances.
  */
 public final class ChildRoutingSupplier extends DelegatingServiceInstanceListSupplier {
 
