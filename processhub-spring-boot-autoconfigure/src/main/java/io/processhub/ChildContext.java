@@ -106,6 +106,15 @@ public interface ChildContext<A extends @Nullable Object> {
      * <p>
      * A checkpoint that is saved after the child has become inactive takes effect only if
      * the child resumes on this member. It never overwrites the state of a later claim.
+     * <p>
+     * After a takeover, the hub rejects the old incarnation's checkpoints, and the first
+     * rejection makes it inactive. A restart after a loss of quorum loses no checkpoint.
+     * <p>
+     * With a {@code checkpoint-delay} of zero, each checkpoint of a durable child is
+     * written to the database at once, but this method still does not block. A graceful
+     * shutdown writes all pending checkpoints before any {@code DataSource} bean is
+     * closed. If the database accepts no write for 10 seconds, the member gives up and
+     * logs how many children are affected.
      * @param state the state to save
      * @throws ChildStateException if the child does not implement {@link Handover}, or if
      * the state cannot be serialized or exceeds {@code processhub.max-state-size}; the
@@ -129,6 +138,10 @@ public interface ChildContext<A extends @Nullable Object> {
      * If the write is not confirmed within {@code processhub.save-timeout}, the caller
      * receives a {@link ChildCallException} and the child restarts from the stored state,
      * which may or may not include the write.
+     * <p>
+     * That restart increases the epoch. During a network partition, the confirmed writes
+     * of durable entities, and of a {@link State} in the {@code jdbc} store, are safe
+     * under any strategy. Other writes are safe only under a quorum strategy.
      * @param state the state to save; it is serialized immediately
      * @throws ChildStateException if the child does not implement {@link Handover} or is
      * not the only active replica, if the state cannot be serialized or exceeds

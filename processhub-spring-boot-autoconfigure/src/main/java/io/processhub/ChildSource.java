@@ -12,6 +12,10 @@ import java.util.stream.Stream;
  * stores the source's bean name in each child's metadata under {@link #METADATA}, so keep
  * that name stable between versions of the application. If a source returns a child that
  * is already running and has no source, the source adopts it.
+ * <p>
+ * A member polls only once its application is ready. While two application versions run,
+ * a member with the older one polls, because both versions can read its specs. A source
+ * also updates and stops paused children, but a change of type waits for the resume.
  *
  * @see ProcessHubOperations#refresh()
  */
@@ -23,7 +27,8 @@ public interface ChildSource {
 
     /**
      * Return the specs of all children that should currently be running. This method is
-     * called on a virtual thread, and never concurrently with itself.
+     * called on a virtual thread, and concurrently with itself only if an earlier poll
+     * has been abandoned after {@code processhub.sources.timeout}.
      * @return a stream that contains each child once; the hub consumes it immediately and
      * closes it
      * @throws Exception if the children cannot be determined at the moment; the hub then

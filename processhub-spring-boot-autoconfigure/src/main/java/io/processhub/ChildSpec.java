@@ -16,6 +16,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The description of a child: its ID, type, arguments and options. A spec is immutable,
  * so methods such as {@link #tag(String)} return a modified copy.
+ * <p>
+ * Specs can also be declared in {@code processhub.children}. Each member starts those
+ * that it lists, waits indefinitely for a quorum if it needs one, and treats an existing
+ * child as a success. If two application versions list different specs, the version that
+ * joined later counts as the newer one. If the type of a durable child has changed, the
+ * hub stops the child and starts it from scratch. If the member crashes between those
+ * steps, start the child manually.
  *
  * @param key the ID of the child
  * @param type the child type, as declared by {@link HubProcess#value()}

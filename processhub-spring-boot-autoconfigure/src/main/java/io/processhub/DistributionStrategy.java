@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * If the strategy throws an exception on the event loop, the hub reports it, the
  * operation that needed the result fails, and children stay on their current members.
  * During {@code plan}, the exception propagates to the caller.
+ * <p>
+ * Use {@link Member#place()} to identify a member for placement. It stays the same when
+ * the member restarts or is replaced by one with a newer application version.
  */
 @FunctionalInterface
 public interface DistributionStrategy {

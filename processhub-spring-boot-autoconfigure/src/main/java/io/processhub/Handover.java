@@ -9,6 +9,23 @@ package io.processhub;
  * <p>
  * The state is serialized by a {@link StateSerializer}, by default as JSON, and must not
  * exceed {@code processhub.max-state-size}.
+ * <p>
+ * If a call throws an exception after saving a state, that state is written, and a retry
+ * with the same idempotency key gets the same failure. A child without {@code run}
+ * restarts if it does not export its earlier state after {@link #importState} has undone
+ * a call. A change to its alarm is undone too, unless the method saved a state or threw a
+ * business exception.
+ * <p>
+ * If the child is {@link Concurrent}, or a returned future fails later, other calls may
+ * have used the bean. If its state has changed, the child then restarts from its last
+ * saved state, except after a business exception.
+ * <p>
+ * If all copies of a state are lost with the child's member, the hub publishes a
+ * {@link StateLostEvent}, because it cannot know whether the child had saved anything. To
+ * detect the loss of passivated entities, each member remembers up to 1,000 of them, and
+ * reports one that is still missing 30 seconds later. A conflict of a passivated entity
+ * is reported at its next activation. The warnings are throttled, and further children
+ * are logged at {@code INFO}.
  *
  * @param <S> the type of the state, preferably a record
  */
@@ -30,6 +47,11 @@ public interface Handover<S> {
      * each call, so that it can undo the call's changes if it throws. For any other
      * child, it does so if the call has an idempotency key or the instance has made a
      * confirmed write. The method must therefore be quick and have no side effects.
+     * <p>
+     * After a failed export for a move, the hub logs a warning, publishes
+     * {@code HandoverDelivered} with the outcome, and updates the meter
+     * {@code processhub.handover}. If the child stays, it also publishes
+     * {@code MigrationDeferred}.
      * @return the state, never {@code null}
      */
     S exportState();

@@ -4,6 +4,14 @@ package io.processhub;
  * A callback for the hub's events, as an alternative to a Spring event listener. Beans of
  * this type are registered when the application starts. Use {@link HookRegistry#register}
  * to add hooks at runtime.
+ * <p>
+ * A member publishes {@code ChildMoved}, {@code RegistryInserted},
+ * {@code RegistryRemoved} and {@code ClaimsChanging}, which cover the children of all
+ * members, only if it has a hook or listener for them or for {@link ProcessHubEvent}. The
+ * hub looks for such Spring listeners only once, when the context starts.
+ * <p>
+ * Like children, hooks and listeners run on new threads that inherit no thread-local
+ * values. A Spring listener that blocks for 10 seconds is logged with its stack trace.
  *
  * @param <E> the event type
  * @param id the ID of the hook; not blank, and unique among the hooks of a member

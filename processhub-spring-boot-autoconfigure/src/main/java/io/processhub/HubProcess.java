@@ -23,6 +23,31 @@ import org.springframework.stereotype.Component;
  * The annotation can also be placed on a {@code @Bean} method that returns a {@code
  * ChildProcess}. The method is then called for each incarnation. Use this form for a
  * lambda or for a class that you cannot annotate.
+ * <p>
+ * The application fails to start if a child type requires a bean that does not exist.
+ * Children start at Spring Boot's {@code ApplicationReadyEvent}, or at the context
+ * refresh if the application was not launched with Spring Boot's {@code run} method. They
+ * leave the member when the context is closed, stopped or paused, and the hub starts
+ * again with the context. A slow constructor, destroy method or {@link RoleAware#onRole}
+ * is reported like a blocked call, but is not interrupted for being slow.
+ * <p>
+ * A child can be an {@code ApplicationListener} or have {@code @EventListener} methods.
+ * Conditions and returned events work as usual, but exceptions are logged and do not
+ * reach the publisher. Standbys receive no events, and queued events are dropped when the
+ * child stops or moves. For a {@code @TransactionalEventListener}, the event is queued in
+ * the specified phase. The method never runs in the publisher's transaction, even with
+ * {@code BEFORE_COMMIT}.
+ * <p>
+ * A {@code @Scheduled} method runs only after {@code run} has begun, and skips the
+ * executions that a busy child misses. Its schedule starts again after each restart or
+ * move. The {@code scheduler} attribute is ignored, and Actuator does not list the task.
+ * <p>
+ * The hub warns at startup about {@code @Async} and caching annotations. {@code @Async}
+ * is ignored for messages, and when the hub invokes a child with a {@link State}. A cache
+ * key can include the child's ID as {@code #root.target.id} if the class has a
+ * {@code getId()} method. If a bean method returns an interface, the hub finds the
+ * annotations only when it builds the first child. This support for Spring features does
+ * not apply to child types in a parent context.
  */
 @Target({ ElementType.TYPE, ElementType.METHOD })
 @Retention(RetentionPolicy.RUNTIME)
@@ -52,6 +77,12 @@ public @interface HubProcess {
      * Whether children of this type compute for seconds without blocking. Such a child
      * and its calls run on platform threads, so that they do not occupy the carrier
      * threads, one per processor, that all virtual threads share.
+     * <p>
+     * The hub shows the ID and stack trace of a child that occupies a carrier in the log
+     * and the health details. Waiting in native code or in a class initializer also
+     * occupies one. The hub never adds carriers beyond
+     * {@code jdk.virtualThreadScheduler.maxPoolSize}. If it adds none, computing children
+     * can delay all virtual threads, including those that send responses.
      * @return {@code true} to use platform threads instead of virtual threads
      */
     boolean computes() default false;
@@ -77,6 +108,11 @@ public @interface HubProcess {
     /**
      * Whether children of this type and their state are stored in the hub's durable
      * store. Has no effect unless {@code processhub.durability.store} is set.
+     * <p>
+     * The spec of an excluded child has the metadata entry
+     * {@code processhub.durable=false}. Stop all children of the type before changing
+     * this attribute. Otherwise, each loses its state at its next start, and its registry
+     * record keeps the previous setting until it is updated.
      * @return {@code false} to keep them only in the cluster's memory
      */
     boolean durable() default true;

@@ -20,6 +20,23 @@ import java.lang.annotation.Target;
  * Each schedule is a child of the hub. Its runs do not overlap, and no scheduled time
  * runs twice, provided that the hub uses a quorum strategy or the network is not
  * partitioned.
+ * <p>
+ * Under the {@code divergence} strategy, each member warns about duplicate runs at
+ * startup. If they are harmless, set {@code logging.level.io.processhub.HubScheduled} to
+ * {@code error}. An invalid attribute, a duplicate name or an unusable method, such as an
+ * {@code @Async} one, fails the startup.
+ * <p>
+ * A schedule follows the clock of its member, which is the application's {@code Clock}
+ * bean if there is exactly one. A wrong clock makes runs early or late, but does not
+ * repeat them, because the hub stores the start of a run before it calls the method. An
+ * interrupted run is recorded by the member that takes over, with the time of the
+ * takeover as its end.
+ * <p>
+ * The {@code processhub} endpoint shows each schedule's member and its next, current and
+ * last run. The field {@code unavailable} replaces these details while the schedule is
+ * starting, moving, shutting down or paused. The {@code scheduledtasks} endpoint also
+ * lists schedules, and reports every failure as a {@link ProcessHubException} that names
+ * the original exception.
  */
 @Target({ ElementType.METHOD, ElementType.ANNOTATION_TYPE })
 @Retention(RetentionPolicy.RUNTIME)
@@ -37,6 +54,13 @@ public @interface HubScheduled {
     /**
      * A cron expression with six fields, as for Spring's {@code @Scheduled}. The value
      * {@code "-"} disables the schedule.
+     * <p>
+     * A disabled schedule is not listed and cannot be triggered.
+     * <p>
+     * When daylight saving time begins or ends, an expression with fixed hours runs once.
+     * A skipped local time runs at the end of the skipped hour, and a repeated one runs
+     * only the first time. If the hour field begins with an asterisk, the expression runs
+     * twice for a repeated time, and not at all for a skipped one.
      * @return the expression
      */
     String cron() default "";

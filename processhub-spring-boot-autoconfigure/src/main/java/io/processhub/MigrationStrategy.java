@@ -11,6 +11,13 @@ public interface MigrationStrategy {
 
     /**
      * Return how many more children may start to move away from this member now.
+     * <p>
+     * The other children keep running here, and {@link ProcessHubOperations#plan} lists
+     * their moves. After 60 seconds, the hub logs once that they are not on their
+     * assigned members. The starts of new children are not delayed.
+     * <p>
+     * The hub calls this method again whenever it processes an event, and at the latest
+     * after {@code sync-interval}. If it throws an exception, the children stay.
      * @param moving the number of children that are currently moving
      * @param waiting the number of children that are waiting to move
      * @return the number of moves to start

@@ -17,6 +17,8 @@ public interface PartitionToleranceStrategy {
 
     /**
      * Return the number of members that form a quorum.
+     * <p>
+     * If this method throws an exception, the hub requires the votes of all voters.
      * @param members the cluster size, at least 1; it includes members that were lost
      * without a graceful shutdown and still count according to {@link #memory()}
      * @return the quorum size, or 0 to let every side of a partition keep running

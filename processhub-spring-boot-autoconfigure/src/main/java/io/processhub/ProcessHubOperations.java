@@ -21,6 +21,14 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * A child ID that is not a valid {@link ChildKey} causes an
  * {@link IllegalArgumentException}.
+ * <p>
+ * Web requests in progress during a shutdown can call, start, stop and update children,
+ * and refresh sources, until the web server has finished. If no other member remains,
+ * these operations and waiting calls fail with {@link HubNotRunningException}.
+ * <p>
+ * A child cannot wait for a {@code stop}, {@code move}, {@code drain} or {@code stopHub}
+ * that has to terminate the child itself. The wait fails at once, and the operation
+ * continues.
  */
 public interface ProcessHubOperations {
 
@@ -61,6 +69,16 @@ public interface ProcessHubOperations {
      * them, or has an error that names the members that did not accept theirs in time.
      * The started children can then be found on this member, and shortly afterwards on
      * the others.
+     * <p>
+     * The result lists the children in the order of the request. Start many children in
+     * one call. The hub starts 250 durable or 15,000 other children at a time, and each
+     * response restarts the timeout.
+     * <p>
+     * With the {@code jdbc} store, the database accepts only one start of an ID, even
+     * during a network partition. The other side adopts starts, stops and pauses from the
+     * database, at the latest when the partition heals. If the connection breaks during
+     * the commit, or a member is lost, the outcome is unknown and the error is
+     * {@link ChildError.TimedOut}.
      * @param specs the children to start
      * @param options the start options
      * @return a future for the result, which reports failures of individual children as
@@ -91,6 +109,9 @@ public interface ProcessHubOperations {
      * on its current member, and a child whose new placement excludes that member moves.
      * All other children continue undisturbed. Of two updates to the same child, the
      * later one wins, even if they were made on opposite sides of a network partition.
+     * <p>
+     * A child sees new metadata the next time it starts. The update of a durable child is
+     * stored.
      * @param specs the new specs
      * @return a future that completes when the specs are in the registry, possibly before
      * the resulting restarts and moves; a child that does not exist is reported as
@@ -118,6 +139,12 @@ public interface ProcessHubOperations {
     /**
      * Stop children, on whichever members they run. A stop takes precedence over a
      * restart or move that is in progress.
+     * <p>
+     * With the {@code jdbc} store, no instance of a child can commit its {@link State},
+     * or SQL in a transaction with it, after the stop is acknowledged. With a custom
+     * store under the {@code divergence} strategy, the other side of a partition runs the
+     * child until the partition heals. The stop can then be lost if every member that saw
+     * it exits first.
      * @param ids the child IDs
      * @return a future that completes when the children have ended, or at the latest 10
      * seconds after the longest of their {@linkplain ChildSpec#shutdown() grace periods},
@@ -150,6 +177,25 @@ public interface ProcessHubOperations {
      * {@link ChildPausedException}. It can be updated and stopped, and stays paused when
      * members join, leave or crash. Pausing a paused child succeeds. Entities cannot be
      * paused.
+     * <p>
+     * A paused child does not count as pending, stalled or unhealthy, and does not delay
+     * a shutdown. It cannot be restarted or moved. An alarm that falls due fires after
+     * the resume. The pause and the state survive a restart of all members only if the
+     * child is durable.
+     * <p>
+     * The hub does not wait for {@link Handover#readyToMove()}. If the state cannot be
+     * saved, the child keeps running but rejects calls, and the hub retries every 5
+     * seconds. The child ends with its last checkpoint instead if its member shuts down,
+     * or if {@code on-handover-failure} is {@code move-without-state}. A replica saves
+     * its state only if it is the only active one.
+     * <p>
+     * Of a pause and a resume on opposite sides of a network partition, the later one
+     * wins, and an update on the other side takes effect too. Under the
+     * {@code divergence} strategy, the other side runs the child until the sides
+     * reconnect, and the two states are not merged.
+     * <p>
+     * The hub stores the pause in the metadata entries {@code processhub.paused} and
+     * {@code processhub.pause-revision}, and ignores them in the specs that it is given.
      * @param ids the child IDs
      * @return a future that completes when the children have ended, or at the latest 10
      * seconds after the longest of their {@linkplain ChildSpec#shutdown() grace periods}.
@@ -203,6 +249,9 @@ public interface ProcessHubOperations {
      * Resume paused children. Each child starts on its current owner, with a greater
      * epoch and the state that it last saved. Resuming a child that is not paused
      * succeeds.
+     * <p>
+     * A paused child that was parked is restarted. Other members can still reject calls
+     * for a few milliseconds.
      * @param ids the child IDs
      * @return a future that completes when the registry shows the children as resumed,
      * possibly before they have started; calls from this member then wait for the start
@@ -242,6 +291,11 @@ public interface ProcessHubOperations {
      * on which member. Any member can report this for at least ten minutes after the
      * child has ended, unless a child with the same ID has been started since. Unlike the
      * other lookups, this one may read from another member.
+     * <p>
+     * With durability, the ending survives a restart of all members. It includes the
+     * first 500 characters of a failure. Paused and parked children have not ended. The
+     * hub itself stops a child when it undoes a failed start request, or removes a
+     * schedule that no member declares.
      * @param id the child ID
      * @return a future for the ending, which is empty if the child has not ended, is
      * unknown or is an entity. It fails with a {@link ProcessHubException} if the
@@ -354,6 +408,10 @@ public interface ProcessHubOperations {
      * results have been applied. Children that the sources have added can then be found
      * and called from this member. The removal of many children may still await
      * confirmation. Commit your changes first: the sources are polled on other threads.
+     * <p>
+     * If this member has no quorum, a timeout is reported as {@link NoQuorumException}.
+     * The future also times out if the polling member runs an earlier ProcessHub version,
+     * which polls but does not respond.
      * @return a future that fails with a {@link ProcessHubException} if a source throws,
      * or if the refresh takes more than 30 seconds
      * @throws HubNotRunningException if the hub is not running on this member
@@ -507,6 +565,33 @@ public interface ProcessHubOperations {
      * over. The message and the reply are transferred as JSON. Within one JVM, they are
      * copied in the same way unless they are immutable (strings, numbers, time values,
      * enums, and records of these).
+     * <p>
+     * {@code processhub.max-message-size} does not apply to values that are passed
+     * without being copied.
+     * <p>
+     * For the limits under {@code processhub.calls}, the size of a call is about that of
+     * its arguments as JSON, plus 256 bytes. Queued and outgoing calls are counted
+     * separately, the latter until their response arrives. Expired calls are dropped from
+     * the queue. A child with no waiting calls always accepts one, so that hanging
+     * children cannot make it unreachable.
+     * <p>
+     * The calling member sheds load if calls of one method keep arriving faster than they
+     * complete, nearly all replies take over a quarter of their timeout, and a new call
+     * would time out. It then admits about one second's worth of them and fails the
+     * others with {@code OVERLOADED}, until a second has passed without a rejection. One
+     * busy child does not displace the calls to others.
+     * <p>
+     * The hub detects a deadlock if the children wait in a synchronous client method, or
+     * in {@code join} or {@code get} on the call's future or one derived from it. This
+     * includes a child that waits for a call to itself during a call, in its constructor
+     * or while it stops. A child can safely call itself if it does not wait, or waits in
+     * {@code run} while it is active.
+     * <p>
+     * With {@code processhub.calls.propagate-authentication}, the child sees the caller's
+     * name as the principal, the authorities as strings, and whether the caller is
+     * anonymous or remembered. Credentials, details and the principal object are never
+     * copied. A denied call fails with {@code CHILD_THREW}, which
+     * {@code processhub.calls.problem-details} converts to HTTP 403.
      * @param <R> the reply type
      * @param id the child ID
      * @param message the message
@@ -567,6 +652,12 @@ public interface ProcessHubOperations {
      * {@link ChildCallException} if the call fails.
      * <p>
      * The proxy is cheap to create, thread-safe and reusable.
+     * <p>
+     * The interface can be generic. A default method that the child does not override
+     * runs on the caller's side. The elements of a {@code Flux} arrive together when it
+     * completes. Methods that return a {@code Stream} and Kotlin {@code suspend}
+     * functions are not supported. If the child throws an exception, the caller receives
+     * its type name, message and causes.
      * @param <T> the interface type
      * @param api an interface that the child implements
      * @param id the child ID

@@ -15,6 +15,8 @@ public interface SynchronizationStrategy {
      * Select the members to send changes to. This member sends its own changes
      * immediately, and forwards received changes in each of its {@link #rounds}. A member
      * that holds a claim for a child always receives that child's changes immediately.
+     * <p>
+     * If this method throws an exception, the change is sent to all members.
      * @param others all other members, oldest first
      * @param seed a seed for random selection, which differs between calls and between
      * members; the same seed must produce the same selection

@@ -285,6 +285,8 @@ public final class ChildTestKit implements AutoCloseable {
     /**
      * Set the idle timeout of an entity. By default, it is that of the annotation, with
      * the default values of any property placeholders.
+     * <p>
+     * This call is required if a placeholder has no default value.
      * @param idleTimeout the idle timeout
      * @return this kit
      * @throws IllegalArgumentException if the timeout is not positive
@@ -660,6 +662,8 @@ public final class ChildTestKit implements AutoCloseable {
     /**
      * Return a client with options, such as an idempotency key. The client of an entity
      * always throws declared exceptions as their own type.
+     * <p>
+     * The kit does not retry calls.
      * @param <T> the type of the interface
      * @param api an interface that the child's class implements
      * @param options the options for each call
@@ -672,6 +676,9 @@ public final class ChildTestKit implements AutoCloseable {
 
     /**
      * Change the child's role and wait until the change has taken effect.
+     * <p>
+     * The child's {@code onRole} method runs on another thread, possibly a moment later,
+     * so wait for its effects before asserting them.
      * @param role the new role
      * @throws IllegalStateException if the child has not been started
      */
@@ -682,6 +689,8 @@ public final class ChildTestKit implements AutoCloseable {
     /**
      * Expire the lease, as if the member had been paused for too long. The child is not
      * notified and must detect this through {@link ChildContext#isActive}.
+     * <p>
+     * Afterwards, calls to the child fail and its checkpoints are discarded.
      * @throws IllegalStateException if the child has not been started
      */
     public void loseLease() {

@@ -46,6 +46,15 @@ import static org.awaitility.Awaitility.await;
  * <p>
  * A method that waits for a condition fails the test if the condition is not met within
  * one minute. This class is not thread-safe.
+ * <p>
+ * The kit rejects an application that supplies its own Hazelcast configuration. A member
+ * counts as unreachable only after 60 seconds without heartbeats, so that a busy machine
+ * causes no partition. {@link #kill} and {@link #split} are detected immediately.
+ * <p>
+ * Each cluster has its own arbiter row, but stores durable children under the plain hub
+ * ID, so a second cluster can recover those of the first. {@link #messages()} and
+ * {@link #awaitMessages()} need a shared database. A named embedded database is also
+ * shared with the cached contexts of other tests.
  */
 public final class ClusterTestKit implements AutoCloseable {
 
@@ -106,6 +115,8 @@ public final class ClusterTestKit implements AutoCloseable {
     /**
      * Set the primary {@link Clock} bean of all members, usually to a {@link TestClock}.
      * It drives alarms and idle timeouts, but not leases, heartbeats or call timeouts.
+     * <p>
+     * Members notice an advance of the clock within about a second.
      * @param clock the clock
      * @return this cluster
      * @throws IllegalStateException if members are running
@@ -257,6 +268,9 @@ public final class ClusterTestKit implements AutoCloseable {
     /**
      * Simulate a crash by terminating a member without notifying the others. This method
      * first waits until the cluster's data has been backed up.
+     * <p>
+     * Unlike a real crash, this interrupts the member's children. The member logs that it
+     * is leaving, but hands over no children.
      * @param member the member to kill
      * @throws IllegalArgumentException if the member is not running in this cluster
      */
