@@ -25,7 +25,7 @@ package io.processhub;
  * detect the loss of passivated entities, each member remembers up to 1,000 of them, and
  * reports one that is still missing 30 seconds later. A conflict of a passivated entity
  * is reported at its next activation. The warnings are throttled, and further children
- * are logged at {@code INFO}.
+ * are logged at {@code INFO} as {@code Lost state of child}.
  *
  * @param <S> the type of the state, preferably a record
  */
