@@ -370,6 +370,8 @@ tests:
         eval_time: 2m
         exp_alerts:
           - exp_labels: {severity: warning, job: feeds, hub: default}
-            exp_annotations: {summary: "Dead letters in hub default: 2."}
+            exp_annotations:
+              summary: "Dead letters in hub default: 2."
+              description: "Retry or discard them. See docs/production/operations.md#dead-letters"
       - alertname: ProcessHubDeadLetters
         eval_time: 3m

@@ -1,4 +1,4 @@
-# Prometheus alerting rules. See docs/production/operations.md for how to respond to each alert. Tested by alerts-test.yaml.
+# Prometheus alerting rules. Each description explains how to respond. Tested by alerts-test.yaml.
 # A hub that was deliberately stopped or drained reports NaN, which matches none of the comparisons below.
 groups:
   - name: processhub
@@ -7,13 +7,19 @@ groups:
         expr: processhub_quorum == 0
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.instance }} has no quorum in hub {{ $labels.hub }} and is running no children."}
+        annotations:
+          summary: "{{ $labels.instance }} has no quorum in hub {{ $labels.hub }} and is running no children."
+          description: >-
+            Check the database, the network and the other members. See docs/production/operations.md#no-quorum
       - alert: ProcessHubSplit
         # Fires if any member sees fewer members than Prometheus does, however many sides the partition has.
         expr: count by (job, hub) (processhub_members > 0) > min by (job, hub) (processhub_members > 0)
         for: 2m
         labels: {severity: critical}
-        annotations: {summary: "Some members of hub {{ $labels.hub }} cannot reach each other."}
+        annotations:
+          summary: "Some members of hub {{ $labels.hub }} cannot reach each other."
+          description: >-
+            Check the network between the members.
       - alert: ProcessHubNextLossStopsAll
         # The hub has just enough members for a quorum. Hubs with a database arbiter are excluded: they can continue with fewer.
         expr: >
@@ -25,12 +31,20 @@ groups:
           )
         for: 5m
         labels: {severity: critical}
-        annotations: {summary: "Hub {{ $labels.hub }} has {{ $value }} members. Losing one more will stop all children."}
+        annotations:
+          summary: "Hub {{ $labels.hub }} has {{ $value }} members. Losing one more will stop all children."
+          description: >-
+            Bring back the lost members, or reset the cluster size. With two members and no arbiter database, this alert always
+            fires. See docs/production/operations.md#recovering-from-a-permanent-loss-of-members
       - alert: ProcessHubArbiterAway
         expr: processhub_arbiter == 0
         for: 1m
         labels: {severity: critical}
-        annotations: {summary: "{{ $labels.instance }} cannot reach the arbiter database of hub {{ $labels.hub }}."}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach the arbiter database of hub {{ $labels.hub }}."
+          description: >-
+            Bring the database back, and do not restart members. Children stop when a member is lost or the outage timeout
+            elapses. See docs/production/deployment.md#database-outages-and-copies
       - alert: ProcessHubChildrenDown
         expr: >
           max by (job, hub) (processhub_registry_pending) > 0
@@ -38,16 +52,26 @@ groups:
           or sum by (job, hub) (processhub_children_stalled{step=~"owner|registry|grant"}) > 0
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "Some children of hub {{ $labels.hub }} have been down for 5 minutes."}
+        annotations:
+          summary: "Some children of hub {{ $labels.hub }} have been down for 5 minutes."
+          description: >-
+            Children or replicas have no eligible member, or are stalled, parked or restarting. See
+            docs/production/operations.md#a-stalled-child
       - alert: ProcessHubChildParked
         expr: sum by (job, hub, type) (processhub_children{state="failed"}) > 0
         labels: {severity: warning}
-        annotations: {summary: "{{ $value }} children of type {{ $labels.type }} are parked after repeated failures."}
+        annotations:
+          summary: "{{ $value }} children of type {{ $labels.type }} are parked after repeated failures."
+          description: >-
+            Fix the cause, and restart the children. See docs/production/operations.md#a-parked-child
       - alert: ProcessHubChildStuck
         expr: sum by (job, hub, type) (processhub_children{state="stuck"}) > 0
         for: 1m
         labels: {severity: warning}
-        annotations: {summary: "{{ $value }} children of type {{ $labels.type }} are not responding to a stop request."}
+        annotations:
+          summary: "{{ $value }} children of type {{ $labels.type }} are not responding to a stop request."
+          description: >-
+            The log shows their stack traces. See docs/production/operations.md#a-stuck-child
       - alert: ProcessHubStateNotKept
         # Any failed handover fires the alert, because an oversized state is rejected every time its child migrates.
         # Checkpoints must fail in two consecutive windows, because a single failure is normal when a member is lost.
@@ -56,12 +80,18 @@ groups:
           or sum by (job, hub) (increase(processhub_checkpoints_total{outcome!="written"}[5m])) > 0
           and sum by (job, hub) (increase(processhub_checkpoints_total{outcome!="written"}[5m] offset 5m)) > 0
         labels: {severity: warning}
-        annotations: {summary: "State checkpoints or handovers are failing in hub {{ $labels.hub }}."}
+        annotations:
+          summary: "State checkpoints or handovers are failing in hub {{ $labels.hub }}."
+          description: >-
+            A crash would lose more state than expected. The log names the children, whose state may be too large.
       - alert: ProcessHubWritesFailing
         expr: increase(processhub_store_writes_seconds_count{outcome="failed"}[2m]) > 0
         for: 3m
         labels: {severity: critical}
-        annotations: {summary: "Writes of hub {{ $labels.hub }} to its durable store are failing on {{ $labels.instance }}."}
+        annotations:
+          summary: "Writes of hub {{ $labels.hub }} to its durable store are failing on {{ $labels.instance }}."
+          description: >-
+            The health detail 'writes' gives the cause, such as a locked row, a read-only database or an exhausted pool.
       - alert: ProcessHubWritesSlow
         expr: >
           rate(processhub_store_writes_seconds_sum{outcome="succeeded"}[2m])
@@ -69,41 +99,70 @@ groups:
           or processhub_store_pending_seconds > 5
         for: 3m
         labels: {severity: warning}
-        annotations: {summary: "Writes of hub {{ $labels.hub }} to its durable store are slow on {{ $labels.instance }}."}
+        annotations:
+          summary: "Writes of hub {{ $labels.hub }} to its durable store are slow on {{ $labels.instance }}."
+          description: >-
+            Check the load on the database, and processhub.durability.connections.
       - alert: ProcessHubAlarmsOverdue
         expr: max by (job, hub) (processhub_alarms_overdue_seconds) > 60
         for: 3m
         labels: {severity: warning}
-        annotations: {summary: "Alarms in hub {{ $labels.hub }} are more than a minute late."}
+        annotations:
+          summary: "Alarms in hub {{ $labels.hub }} are more than a minute late."
+          description: >-
+            If the store is healthy, alarms fall due faster than they complete. Raise processhub.max-concurrent-alarms.
       - alert: ProcessHubAlarmsFailing
         expr: max by (job, hub) (processhub_alarms_failing) > 0
         for: 3m
         labels: {severity: warning}
-        annotations: {summary: "Alarms in hub {{ $labels.hub }} keep failing."}
+        annotations:
+          summary: "Alarms in hub {{ $labels.hub }} keep failing."
+          description: >-
+            onAlarm keeps throwing, or the entities cannot be activated. The logs show the exception.
       - alert: ProcessHubMessagesOverdue
         # Every member reports the messages of the whole hub, so the values must not be added up.
         expr: max by (job, hub) (processhub_messages_overdue_seconds) > 60
         for: 3m
         labels: {severity: warning}
-        annotations: {summary: "Messages in hub {{ $labels.hub }} are more than a minute late."}
+        annotations:
+          summary: "Messages in hub {{ $labels.hub }} are more than a minute late."
+          description: >-
+            The first entries of the endpoint's messages?state=pending name the receiver, which may be failing, paused or
+            overloaded.
       - alert: ProcessHubDeadLetters
         expr: max by (job, hub) (processhub_messages_dead) > 0
         labels: {severity: warning}
-        annotations: {summary: "Dead letters in hub {{ $labels.hub }}: {{ $value }}."}
+        annotations:
+          summary: "Dead letters in hub {{ $labels.hub }}: {{ $value }}."
+          description: >-
+            Retry or discard them. See docs/production/operations.md#dead-letters
       - alert: ProcessHubStateLost
         expr: sum by (job, hub) (increase(processhub_state_lost_total[15m])) > 0
         labels: {severity: warning}
-        annotations: {summary: "Children of hub {{ $labels.hub }} have lost stored state."}
+        annotations:
+          summary: "Children of hub {{ $labels.hub }} have lost stored state."
+          description: >-
+            The members' logs report the loss. See docs/production/guarantees.md
       - alert: ProcessHubScheduleOverdue
         expr: max by (job, hub, schedule) (processhub_schedule_overdue_seconds) > 300
         labels: {severity: warning}
-        annotations: {summary: "The next run of schedule {{ $labels.schedule }} is more than 5 minutes late."}
+        annotations:
+          summary: "The next run of schedule {{ $labels.schedule }} is more than 5 minutes late."
+          description: >-
+            The previous run has not ended, its state cannot be stored, or no member runs the schedule. Check the endpoint's
+            schedules.
       - alert: ProcessHubCertificateExpires
         expr: processhub_tls_certificate_expiry_seconds < 7 * 86400
         labels: {severity: warning}
-        annotations: {summary: "The TLS certificate of {{ $labels.instance }} expires in less than 7 days."}
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} expires in less than 7 days."
+          description: >-
+            Replace it, or lower this threshold if your certificates are valid for only days. See docs/production/security.md
       - alert: ProcessHubSlow
         expr: processhub_loop_lag_seconds > 0.3
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "The event loop of hub {{ $labels.hub }} on {{ $labels.instance }} is lagging."}
+        annotations:
+          summary: "The event loop of hub {{ $labels.hub }} on {{ $labels.instance }} is lagging."
+          description: >-
+            The member may renew its lease too late and stop its children. Check its CPU and garbage collection.

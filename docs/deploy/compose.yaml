@@ -1,4 +1,5 @@
 # Runs three instances of the sample application's jar on PostgreSQL. See docs/production/deployment.md.
+# To see their HTTP ports, run: docker compose -f docs/deploy/compose.yaml ps
 services:
   app:
     image: eclipse-temurin:25-jre

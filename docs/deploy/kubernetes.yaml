@@ -1,4 +1,4 @@
-# Runs three members in Kubernetes. docs/production/deployment.md explains the settings.
+# Runs three members in Kubernetes. See docs/production/deployment.md.
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: feeds}
@@ -37,6 +37,7 @@ spec:
     metadata:
       labels: {app: feeds}
     spec:
+      # This covers the preStop sleep, moving the children, and the shutdown of the web server and Hazelcast.
       terminationGracePeriodSeconds: 130
       topologySpreadConstraints:           # spreads members evenly across nodes
         - maxSkew: 1
@@ -50,12 +51,15 @@ spec:
           envFrom: [{secretRef: {name: feeds-database}}]
           env:
             - {name: SPRING_CONFIG_ADDITIONAL_LOCATION, value: "file:/config/"}
+            # Without this flag, a JVM that runs out of memory may hang without releasing its children.
+            # A buildpack image derives the heap size from the memory limit. With a Dockerfile, add -XX:MaxRAMPercentage=60.
             - {name: JAVA_TOOL_OPTIONS, value: "-XX:+ExitOnOutOfMemoryError"}
           ports:
             - {name: http, containerPort: 8080}
             - {name: members, containerPort: 5701}
             - {name: management, containerPort: 8081}
           lifecycle:
+            # Kubernetes starts to terminate a pod while it still sends requests to it.
             preStop: {sleep: {seconds: 10}}          # requires Kubernetes 1.30 or later
           startupProbe:
             httpGet: {path: /livez, port: http}
@@ -67,6 +71,7 @@ spec:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 5
           resources:
+            # There is no CPU limit, because a throttled member can lose its lease.
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
           volumeMounts: [{name: config, mountPath: /config}]

@@ -4,6 +4,36 @@ import java.time.Duration;
 
 /**
  * Determines what happens when a child ends without having been requested to stop.
+ * <p>
+ * <strong>Quarantine.</strong> A crashed member cannot report the cause, so the hub
+ * counts for each child how many members were lost in a row while they ran it. Two
+ * losses are in a row if the second occurs within
+ * {@code processhub.restart.crash-window} of the takeover.
+ * <ul>
+ * <li>After one loss, the children are taken over at once. A temporary child is
+ * quarantined instead, unless a temporary child with the same type and arguments runs on
+ * a surviving member, and the suspect is no newer than the surviving temporary children
+ * of its type.</li>
+ * <li>After two losses, a child that stands out is started later, on trial. The others
+ * are taken over at once.</li>
+ * <li>After three losses, all are started on trial, oldest first, in up to eight groups.
+ * This takes five losses for a child that has moved between two losses, because its
+ * member may keep crashing for unrelated reasons.</li>
+ * </ul>
+ * <p>
+ * A child is healthy if it is not quarantined and has not been through two losses in a
+ * row. A suspect stands out if no healthy child has its type, if the healthy children of
+ * its type mostly share their arguments and none has the suspect's, or if it was created
+ * recently and is the newest of its type. A range of entities never stands out.
+ * <p>
+ * A trial lasts 1.5 times the time between the previous takeover and crash, plus 2
+ * seconds, but no longer than the crash window. If a member is lost while only one child
+ * is on trial, that child is quarantined, and the others are taken over at once.
+ * <p>
+ * If another crash would cost the last member or the quorum, a child that stands out is
+ * quarantined provisionally. Its trial starts automatically when another member joins.
+ * If a lost member returns without having restarted, its loss does not count, and the
+ * children that it delayed or quarantined start at once.
  *
  * @param mode the kinds of termination that cause a restart
  * @param maxRestarts the number of restarts that are allowed within the window before the

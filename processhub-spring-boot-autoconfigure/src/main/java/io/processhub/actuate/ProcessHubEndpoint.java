@@ -46,6 +46,45 @@ import org.springframework.util.MimeTypeUtils;
  * Read operations use this member's view of the cluster, and long lists are paged. The
  * {@code start}, {@code stop}, {@code pause}, {@code resume} and {@code move} actions
  * block until they complete or time out.
+ * <p>
+ * The responses have the following content:
+ * <ul>
+ * <li>A hub's overview has its members, the number of children in total and by state
+ * ({@code states}), the quorum, the strategies and the expected failover time. Under the
+ * {@code load-balancer} strategy, {@code members} includes each member's load.</li>
+ * <li>In {@code child}, the owners are the members selected to run the child. The
+ * replicas are its running copies, each with its state, epoch, restarts and last error.
+ * The child's state is {@code PAUSED}, {@code PENDING} or that of its active replica. A
+ * paused child has replicas only until they have ended.</li>
+ * <li>A stored entity that is not active is {@code PASSIVATED}. Stopping, restarting or
+ * moving it returns 409.</li>
+ * <li>A child that ended recently returns 404 with the field {@code ended}. An ending
+ * has {@code id}, {@code type}, {@code outcome}, {@code error}, {@code by}, {@code at}
+ * and {@code member}. If the hub is not running here, an unknown child returns 503.</li>
+ * <li>Each of the {@code moves} has the child, both members, the time at which this
+ * member learned of it, the reason ({@code TAKEOVER}, {@code DRAIN} or {@code PLAN}),
+ * and whether a standby became active. The new member also reports how long the start
+ * took.</li>
+ * <li>An {@code entity} has its state ({@code json}), whether that can be shown
+ * ({@code status}), its size ({@code bytes}), {@code revision} and {@code version} (1 by
+ * default). It also has {@code active}, {@code alarm}, {@code writtenAt} if that is
+ * known, {@code lastError}, which remains after a repair, and {@code unreadable}, the
+ * reason why this member cannot read the state. Lists omit {@code json} and
+ * {@code revision}.</li>
+ * <li>Each of the {@code messages} has its receiver, method, arguments, failed attempts
+ * and last error.</li>
+ * <li>{@code pause} and {@code resume} return the affected {@code ids}, or 404 if no
+ * child matches. If only some children fail, the others stay changed, and the request
+ * can be repeated.</li>
+ * </ul>
+ * <p>
+ * If moves are paused on one side of a partition and resumed on the other, the later
+ * request wins, according to the members' clocks.
+ * <p>
+ * The actions on children and members are also methods of {@code ProcessHubOperations},
+ * where an action on a member always applies to the local one. To receive the audit
+ * events, listen for {@code AuditApplicationEvent}, because Spring Boot's own audit
+ * event store requires Spring Security.
  */
 @WebEndpoint(id = "processhub", defaultAccess = Access.READ_ONLY)
 public final class ProcessHubEndpoint {

@@ -15,11 +15,33 @@ import io.processhub.PartitionToleranceStrategy;
  * <strong>Warning:</strong> if the database loses its most recent writes, for example in
  * a failover to an asynchronous replica, both sides of a partition may continue. Use
  * synchronous replication.
+ * <p>
+ * The larger side continues if all links fail within a quarter of a lease duration, none
+ * of its members pauses or responds late, and it reaches the database as quickly as the
+ * smaller side. An evicted member stops its children when it learns of the eviction or
+ * its lease expires. Members measure time with their own clocks, so a step of the
+ * database's clock does not affect running members.
+ * <p>
+ * With HikariCP, the arbiter's connection is opened outside the pool, so an exhausted
+ * pool causes no delay. It uses the pool's driver, driver properties, catalog, schema
+ * and {@code connection-init-sql}, and reads the current credentials for every
+ * reconnect.
+ * <p>
+ * A proxy or wrapper around HikariCP is bypassed only if a check at startup passes: both
+ * connections must have the same URL, user, catalog and schema, and the arbiter's table
+ * must be readable. The check fails if the database is down. If it fails, and with any
+ * other {@code DataSource}, one connection is borrowed permanently. If that breaks while
+ * the pool is exhausted, the database counts as unreachable until the pool provides
+ * another.
+ * <p>
+ * A request that fails or has no effect is retried after a quarter of a lease duration.
+ * The delay doubles up to one lease duration.
  *
  * @param outage how long connected members continue while the database is unreachable, 10
  * s to 1 day. A member that is not a voter and cannot reach any voter waits equally long
  * before it replaces them. While a member that was removed for not responding is expected
- * to return, the timeout is three lease durations instead
+ * to return, the timeout is three lease durations instead, or
+ * {@code processhub.partition-tolerance.database.lone-outage} if that is set
  */
 public record DatabaseArbiter(Duration outage) implements PartitionToleranceStrategy {
 

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * To add a meter, register it in one of the {@code bind} methods. A meter that counts
  * events also needs a {@link #onEvent} overload here and a listener in
  * {@link MeteredHubs} that forwards the event. Add the meter to the table in
- * {@code docs/production/operations.md}, which {@code HubMetersClusterTest} checks.
+ * {@code docs/reference/actuator.md}, which {@code HubMetersClusterTest} checks.
  */
 public final class HubMeters implements MeterBinder {
 

@@ -147,7 +147,7 @@ class HubMetersClusterTest {
     /** Return the names in the first column of the documented table of meters. */
     private static Set<String> documented() {
         try {
-            return Files.readAllLines(Path.of("../docs/production/operations.md"))
+            return Files.readAllLines(Path.of("../docs/reference/actuator.md"))
                 .stream()
                 .filter((line) -> line.startsWith("| `processhub."))
                 .flatMap((line) -> METER.matcher(line.substring(0, line.indexOf('|', 1))).results())
