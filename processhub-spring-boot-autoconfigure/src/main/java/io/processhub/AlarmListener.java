@@ -8,15 +8,14 @@ package io.processhub;
  * The retry delays of {@link #onAlarm} also apply if the entity cannot be activated.
  * Failures are logged at most every 10 s for each type and exception class.
  * <p>
- * A member runs {@code processhub.max-concurrent-alarms} (8) alarms at once, plus one
- * for children that are busy with calls. Calls overtake the alarms that wait. An alarm
- * that has run for 10 s no longer counts, so that hanging alarms do not stop all others.
+ * A member runs {@code processhub.max-concurrent-alarms} (8) alarms at once, plus one for
+ * children that are busy with calls. Calls overtake the alarms that wait. An alarm that
+ * has run for 10 s no longer counts, so that hanging alarms do not stop all others.
  * <p>
  * Passivated entities are activated oldest alarm first, and only as fast as their alarms
- * complete. The limit per second, member and type is half of
- * {@code max-active-entities}, but at least 100 and at most 1,000. Retries have a
- * separate limit, a quarter of that while they keep failing, so they can be more than a
- * minute apart.
+ * complete. The limit per second, member and type is half of {@code max-active-entities},
+ * but at least 100 and at most 1,000. Retries have a separate limit, a quarter of that
+ * while they keep failing, so they can be more than a minute apart.
  * <p>
  * The hub polls for the alarms of passivated entities. The cost of a poll depends on the
  * number of due alarms. For entities that are not durable, the hub also scans all states

@@ -119,9 +119,9 @@ public final class CallOptions {
      * represent arrives empty. If your own exception has such a field, mark it
      * {@code transient}; otherwise, the caller receives a {@code ChildCallException}.
      * <p>
-     * An exception that is stored under an idempotency key keeps its type if you move
-     * its class, but not if you rename it. A subclass of the declared exception must
-     * stay below the same two top package levels, such as {@code com.example}.
+     * An exception that is stored under an idempotency key keeps its type if you move its
+     * class, but not if you rename it. A subclass of the declared exception must stay
+     * below the same two top package levels, such as {@code com.example}.
      * @return the modified copy
      */
     public CallOptions withDeclaredExceptions() {

@@ -26,16 +26,15 @@ import org.springframework.core.annotation.AliasFor;
  * <p>
  * Before the hub passivates a {@code Handover}, it stores the result of
  * {@code exportState} if that has changed since the activation or the last save. The
- * unsaved changes of a {@code Handover} survive a planned move, but not a crash or a
- * lost quorum. A call that only reads never changes the stored state.
+ * unsaved changes of a {@code Handover} survive a planned move, but not a crash or a lost
+ * quorum. A call that only reads never changes the stored state.
  *
  * <h2>Deletion</h2>
  * <p>
  * If an entity with a {@code State} in the {@code jdbc} store deletes itself, the
  * idempotency key of that call is kept. If a deleted entity is not durable, the hub
- * remembers the deletion in memory for at least ten minutes, and for a day while a
- * member is missing. This prevents a member that was disconnected from bringing the
- * entity back.
+ * remembers the deletion in memory for at least ten minutes, and for a day while a member
+ * is missing. This prevents a member that was disconnected from bringing the entity back.
  *
  * <h2>Network partitions</h2>
  * <p>

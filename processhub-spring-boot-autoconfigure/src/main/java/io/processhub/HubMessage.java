@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Reactive transactions</h2>
  * <p>
- * Sending a message in a reactive transaction fails. To detect this, the hub adds
- * Reactor hooks to applications that can have such transactions. They do not follow work
- * to your own executors or coroutine dispatchers.
+ * Sending a message in a reactive transaction fails. To detect this, the hub adds Reactor
+ * hooks to applications that can have such transactions. They do not follow work to your
+ * own executors or coroutine dispatchers.
  *
  * @see ProcessHubOperations#send(HubMessage)
  */

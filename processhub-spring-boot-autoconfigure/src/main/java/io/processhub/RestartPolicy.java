@@ -6,9 +6,9 @@ import java.time.Duration;
  * Determines what happens when a child ends without having been requested to stop.
  * <p>
  * <strong>Quarantine.</strong> A crashed member cannot report the cause, so the hub
- * counts for each child how many members were lost in a row while they ran it. Two
- * losses are in a row if the second occurs within
- * {@code processhub.restart.crash-window} of the takeover.
+ * counts for each child how many members were lost in a row while they ran it. Two losses
+ * are in a row if the second occurs within {@code processhub.restart.crash-window} of the
+ * takeover.
  * <ul>
  * <li>After one loss, the children are taken over at once. A temporary child is
  * quarantined instead, unless a temporary child with the same type and arguments runs on
@@ -31,8 +31,8 @@ import java.time.Duration;
  * is on trial, that child is quarantined, and the others are taken over at once.
  * <p>
  * If another crash would cost the last member or the quorum, a child that stands out is
- * quarantined provisionally. Its trial starts automatically when another member joins.
- * If a lost member returns without having restarted, its loss does not count, and the
+ * quarantined provisionally. Its trial starts automatically when another member joins. If
+ * a lost member returns without having restarted, its loss does not count, and the
  * children that it delayed or quarantined start at once.
  *
  * @param mode the kinds of termination that cause a restart

@@ -20,16 +20,16 @@ import java.util.function.UnaryOperator;
  *
  * <h2>Other threads</h2>
  * <p>
- * Use {@link #update} in {@code run}, in a future and in a callback. {@code set} fails
- * if the state has changed since this thread read it. The hub cannot tell which call a
+ * Use {@link #update} in {@code run}, in a future and in a callback. {@code set} fails if
+ * the state has changed since this thread read it. The hub cannot tell which call a
  * thread continues, so {@code set} also fails if the state has changed since any call
  * with an incomplete result may have read it. On those threads, a change in place is not
  * stored. It fails the incomplete call, or is logged if there is none.
  * <p>
  * A failed call keeps its idempotency key if the state changed while its result was
  * incomplete, or if the thread that completed the result has committed a transaction or
- * message meanwhile. A retry repeats any other work on other threads, such as a task
- * that the method waits for.
+ * message meanwhile. A retry repeats any other work on other threads, such as a task that
+ * the method waits for.
  * <p>
  * The hub cannot trace a value that your code carries from a completed call to another
  * thread, or from one call into another. It logs a warning when a thread that has never
@@ -42,10 +42,10 @@ import java.util.function.UnaryOperator;
  * Under the same condition it may change the state, except in a keyed call, a message or
  * an alarm.
  * <p>
- * A failure that has left a commit is a {@code ChildCallException} whose message
- * contains "the call failed after a commit". A business exception keeps its type if that
- * commit was independent, contained only SQL, or preceded an asynchronous result. It
- * then has the {@code ChildCallException} as a suppressed exception.
+ * A failure that has left a commit is a {@code ChildCallException} whose message contains
+ * "the call failed after a commit". A business exception keeps its type if that commit
+ * was independent, contained only SQL, or preceded an asynchronous result. It then has
+ * the {@code ChildCallException} as a suppressed exception.
  * <p>
  * Unlike a {@code State}, a {@link Handover} cannot join a transaction. If it calls
  * {@code save} within one, the hub logs one warning.

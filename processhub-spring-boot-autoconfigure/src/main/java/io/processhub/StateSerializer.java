@@ -9,8 +9,8 @@ import java.lang.reflect.Type;
  * A bean of this type replaces the built-in JSON serializer. All members must use the
  * same serializer, and it must be thread-safe.
  * <p>
- * A custom serializer must handle versions and unknown fields itself. The hub checks
- * only readability where you define the format: with a {@code StateSerializer}, a custom
+ * A custom serializer must handle versions and unknown fields itself. The hub checks only
+ * readability where you define the format: with a {@code StateSerializer}, a custom
  * Jackson serializer, {@code @JsonValue} or {@code @JsonFormat}. The same applies to a
  * state that another thread modifies during the save.
  *
@@ -23,9 +23,9 @@ import java.lang.reflect.Type;
  * {@code DataSize}, {@code Optional}, arrays, collections, maps, and records of these
  * arrive unchanged: {@code 1.50} stays {@code 1.50}, and a number can have a million
  * digits. So do Kotlin data classes (including default values), value classes, sealed
- * types and {@code Pair}, if {@code tools.jackson.module:jackson-module-kotlin} is on
- * the classpath. A value of a sealed interface keeps its concrete type, also in a list.
- * An interface that is not sealed needs Jackson's {@code @JsonTypeInfo} and
+ * types and {@code Pair}, if {@code tools.jackson.module:jackson-module-kotlin} is on the
+ * classpath. A value of a sealed interface keeps its concrete type, also in a list. An
+ * interface that is not sealed needs Jackson's {@code @JsonTypeInfo} and
  * {@code @JsonSubTypes}.
  * <p>
  * A value declared as {@code Set} or {@code Map} arrives as a {@code LinkedHashSet} or
@@ -36,8 +36,8 @@ import java.lang.reflect.Type;
  * <p>
  * A {@code Calendar} arrives in UTC; to keep the zone, use {@code ZonedDateTime}. A
  * relative path or file stays relative, so each member resolves it against its own
- * directory. Several references to one object arrive as separate copies, unless the
- * class has {@code @JsonIdentityInfo}.
+ * directory. Several references to one object arrive as separate copies, unless the class
+ * has {@code @JsonIdentityInfo}.
  * <p>
  * A class needs getters, and either setters or a {@code @JsonCreator} constructor. The
  * properties that the getters expose are transferred. A final mutable collection,
@@ -58,10 +58,10 @@ import java.lang.reflect.Type;
  * is used instead.
  * <p>
  * Arguments that are declared in the configuration are bound like Spring Boot
- * configuration properties. Unlike arguments passed in code, they cannot use sealed
- * types or Kotlin value classes. If you pass a child's arguments as a map or as JSON,
- * give a value for every primitive number, such as an {@code int}. A missing value is
- * rejected instead of becoming zero.
+ * configuration properties. Unlike arguments passed in code, they cannot use sealed types
+ * or Kotlin value classes. If you pass a child's arguments as a map or as JSON, give a
+ * value for every primitive number, such as an {@code int}. A missing value is rejected
+ * instead of becoming zero.
  *
  * @see Handover
  */

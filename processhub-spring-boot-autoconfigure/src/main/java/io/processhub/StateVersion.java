@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * ignores the stored value and loses it with the next save; the hub logs the names once
  * per class. To read a renamed field, add {@code @JsonAlias("formerName")}.
  * <p>
- * If a stored state cannot be read, for example after an upgrade, the child fails with
- * an error that gives the reason. The hub retains the state for an application version
- * that can read it. To discard the state, stop the child and start it again, or override
+ * If a stored state cannot be read, for example after an upgrade, the child fails with an
+ * error that gives the reason. The hub retains the state for an application version that
+ * can read it. To discard the state, stop the child and start it again, or override
  * {@code Handover.beginsWithout} to return {@code true}. An entity can be repaired or
  * deleted.
  *
@@ -37,8 +37,7 @@ import org.jspecify.annotations.Nullable;
  * {@code tell} and {@code ask} are rejected if the value is a subclass.
  * <p>
  * A property that the sender's older version lacks arrives as {@code null}, zero or
- * {@code false}. To reject the value instead, use
- * {@code @JsonProperty(required = true)}.
+ * {@code false}. To reject the value instead, use {@code @JsonProperty(required = true)}.
  * <p>
  * If an object has an unknown property and also lacks one, a call's argument or reply is
  * rejected, because a field may have been renamed. For a child's arguments and a

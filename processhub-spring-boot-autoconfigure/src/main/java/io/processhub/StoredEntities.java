@@ -45,11 +45,11 @@ public interface StoredEntities<S> {
      * <p>
      * A busy state is read at most 50 times a second. The watchers of one state on one
      * member share a subscription. Each member also reads its watched states every five
-     * seconds, which covers lost notifications, stopped children and database outages.
-     * An unreadable state is skipped with a warning.
+     * seconds, which covers lost notifications, stopped children and database outages. An
+     * unreadable state is skipped with a warning.
      * <p>
-     * For a {@link Handover}, the listener gets its checkpoints and saved states. A
-     * state that is only in memory can still be lost. If the database loses commits, the
+     * For a {@link Handover}, the listener gets its checkpoints and saved states. A state
+     * that is only in memory can still be lost. If the database loses commits, the
      * listener gets the earlier state again. The same rules apply to watches of other
      * children.
      * @param id the ID of the entity

@@ -7,8 +7,8 @@
  * share a set of children. The hub's <em>registry</em> has a record for each child or
  * range of entities. A member may run a child only while it holds a <em>claim</em> in
  * that record, and each claim has an <em>epoch</em> that the child can use to fence its
- * writes. The hub restarts children that fail, moves them when members join or leave,
- * and takes them over when a member is lost.
+ * writes. The hub restarts children that fail, moves them when members join or leave, and
+ * takes them over when a member is lost.
  * <p>
  * Applications can observe the hub through {@link ProcessHubEvent events}, and can
  * replace its policies by implementing strategy interfaces such as
@@ -31,8 +31,7 @@
  * Under a quorum strategy, that member needs both the grant and a valid lease.</li>
  * <li>A <em>paused</em> child keeps its state but runs on no member until it is
  * resumed.</li>
- * <li>A <em>pending</em> child is registered and waits for a member that may run
- * it.</li>
+ * <li>A <em>pending</em> child is registered and waits for a member that may run it.</li>
  * <li>A <em>stalled</em> child should be running but has not run for 30 seconds.</li>
  * <li>A <em>stuck</em> child has not ended within its grace period. While its member is
  * in the hub, it keeps its claim and is not started elsewhere.</li>

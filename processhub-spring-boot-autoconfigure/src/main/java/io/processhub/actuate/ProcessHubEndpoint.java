@@ -58,12 +58,12 @@ import org.springframework.util.MimeTypeUtils;
  * paused child has replicas only until they have ended.</li>
  * <li>A stored entity that is not active is {@code PASSIVATED}. Stopping, restarting or
  * moving it returns 409.</li>
- * <li>A child that ended recently returns 404 with the field {@code ended}. An ending
- * has {@code id}, {@code type}, {@code outcome}, {@code error}, {@code by}, {@code at}
- * and {@code member}. If the hub is not running here, an unknown child returns 503.</li>
+ * <li>A child that ended recently returns 404 with the field {@code ended}. An ending has
+ * {@code id}, {@code type}, {@code outcome}, {@code error}, {@code by}, {@code at} and
+ * {@code member}. If the hub is not running here, an unknown child returns 503.</li>
  * <li>Each of the {@code moves} has the child, both members, the time at which this
- * member learned of it, the reason ({@code TAKEOVER}, {@code DRAIN} or {@code PLAN}),
- * and whether a standby became active. The new member also reports how long the start
+ * member learned of it, the reason ({@code TAKEOVER}, {@code DRAIN} or {@code PLAN}), and
+ * whether a standby became active. The new member also reports how long the start
  * took.</li>
  * <li>An {@code entity} has its state ({@code json}), whether that can be shown
  * ({@code status}), its size ({@code bytes}), {@code revision} and {@code version} (1 by
@@ -74,8 +74,8 @@ import org.springframework.util.MimeTypeUtils;
  * <li>Each of the {@code messages} has its receiver, method, arguments, failed attempts
  * and last error.</li>
  * <li>{@code pause} and {@code resume} return the affected {@code ids}, or 404 if no
- * child matches. If only some children fail, the others stay changed, and the request
- * can be repeated.</li>
+ * child matches. If only some children fail, the others stay changed, and the request can
+ * be repeated.</li>
  * </ul>
  * <p>
  * If moves are paused on one side of a partition and resumed on the other, the later
@@ -83,8 +83,8 @@ import org.springframework.util.MimeTypeUtils;
  * <p>
  * The actions on children and members are also methods of {@code ProcessHubOperations},
  * where an action on a member always applies to the local one. To receive the audit
- * events, listen for {@code AuditApplicationEvent}, because Spring Boot's own audit
- * event store requires Spring Security.
+ * events, listen for {@code AuditApplicationEvent}, because Spring Boot's own audit event
+ * store requires Spring Security.
  */
 @WebEndpoint(id = "processhub", defaultAccess = Access.READ_ONLY)
 public final class ProcessHubEndpoint {

@@ -22,8 +22,7 @@ import org.springframework.context.annotation.Import;
  * <li>While a HikariCP pool is exhausted, a child's thread borrows from a reserve.</li>
  * <li>If the hub shares a pool, it restores the settings of the connections that it
  * borrows.</li>
- * <li>A listener on the transaction managers tracks the transactions of each
- * thread.</li>
+ * <li>A listener on the transaction managers tracks the transactions of each thread.</li>
  * <li>A child's Spring transaction includes the hub's writes, and has an idle
  * timeout.</li>
  * <li>The hub runs the event listeners and scheduled methods of a child's bean.</li>
@@ -34,8 +33,8 @@ import org.springframework.context.annotation.Import;
  * <li>Children stop before lifecycle beans, and data sources close after the hub.</li>
  * <li>Readiness becomes {@code REFUSING_TRAFFIC} if a hub has lost its cluster and needs
  * a restart.</li>
- * <li>With Spring Cloud, the service registration gets the member's address, and
- * requests for a child are routed to its member.</li>
+ * <li>With Spring Cloud, the service registration gets the member's address, and requests
+ * for a child are routed to its member.</li>
  * <li>The application's Hazelcast {@code Config} gets the hub's settings. All Hazelcast
  * instances in the JVM use a clock that never jumps.</li>
  * <li>Hazelcast's JCache provider is hidden, unless the application uses Hazelcast

@@ -24,9 +24,9 @@ import org.springframework.http.HttpHeaders;
  * one. This happens if the header is absent, the child does not exist, no member
  * currently runs it, or the service registry does not list that member yet.
  * <p>
- * The auto-configuration wraps only the supplier of the application's own service. If
- * you build the supplier chain manually, add this supplier where you need it. Every
- * routed request queries the delegate for the instances.
+ * The auto-configuration wraps only the supplier of the application's own service. If you
+ * build the supplier chain manually, add this supplier where you need it. Every routed
+ * request queries the delegate for the instances.
  */
 public final class ChildRoutingSupplier extends DelegatingServiceInstanceListSupplier {
 

@@ -36,13 +36,13 @@ import org.springframework.core.env.Environment;
  * recognizes these keys in any registry.
  * <p>
  * The hub adds both keys to the {@code Registration} before it is sent, and to the copy
- * that Eureka's client has made. It does not overwrite keys that the application has
- * set, and logs a warning if the metadata cannot be modified.
+ * that Eureka's client has made. It does not overwrite keys that the application has set,
+ * and logs a warning if the metadata cannot be modified.
  * <p>
- * The discovery client is queried whenever Hazelcast searches for members, which is
- * every few seconds. If the registry does not respond, the hub logs this once and uses
- * the last known addresses. The {@code auto} join mode selects the discovery client if
- * it lists instances with member metadata, or if the application registers itself.
+ * The discovery client is queried whenever Hazelcast searches for members, which is every
+ * few seconds. If the registry does not respond, the hub logs this once and uses the last
+ * known addresses. The {@code auto} join mode selects the discovery client if it lists
+ * instances with member metadata, or if the application registers itself.
  */
 @AutoConfiguration(afterName = { "io.processhub.autoconfigure.ProcessHubAutoConfiguration",
         "org.springframework.cloud.client.discovery.composite.CompositeDiscoveryClientAutoConfiguration",

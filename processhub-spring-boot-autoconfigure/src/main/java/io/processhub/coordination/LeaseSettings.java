@@ -6,7 +6,7 @@ import io.processhub.internal.quorum.LeaseTimes;
 
 /**
  * Settings for the lease, a member's time-limited permission to run children under a
- * quorum strategy. They must be the same on every member.
+ * quorum strategy. While the duration differs between members, the shortest applies.
  *
  * @param duration how long a lease is valid, measured from when the member requested it;
  * 200 ms to 1 min

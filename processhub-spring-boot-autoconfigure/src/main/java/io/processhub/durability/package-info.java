@@ -60,12 +60,12 @@
  * {@code read committed} or retry.
  * <p>
  * {@code processhub.durability.transaction-idle-timeout} limits the time between two
- * statements of a child's Spring transaction. A shorter idle timeout of your own stays
- * in force. The hub's ends with the transaction, before any {@code afterCommit}
- * callback. The hub's planner and lock settings apply only to its own statements. The
- * idle timeout has two gaps: on a lazy connection, Hibernate's {@code doWork} does not
- * start it; and on MySQL or MariaDB with a JPA provider other than Hibernate, it ends
- * just before the commit.
+ * statements of a child's Spring transaction. A shorter idle timeout of your own stays in
+ * force. The hub's ends with the transaction, before any {@code afterCommit} callback.
+ * The hub's planner and lock settings apply only to its own statements. The idle timeout
+ * has two gaps: on a lazy connection, Hibernate's {@code doWork} does not start it; and
+ * on MySQL or MariaDB with a JPA provider other than Hibernate, it ends just before the
+ * commit.
  *
  * <h2>Dead connections</h2>
  * <p>
@@ -76,10 +76,10 @@
  * PgBouncer, and for a read-only transaction, the hub aborts the connection only if
  * another server has taken over.
  * <p>
- * On PostgreSQL, the hub also closes a child's connection that turns out to be
- * read-only, such as one to the former primary. On MySQL and MariaDB, the pool keeps it
- * until its {@code max-lifetime}. HikariCP needs several seconds to discard each dead
- * idle connection, which delays the first transactions after the failover.
+ * On PostgreSQL, the hub also closes a child's connection that turns out to be read-only,
+ * such as one to the former primary. On MySQL and MariaDB, the pool keeps it until its
+ * {@code max-lifetime}. HikariCP needs several seconds to discard each dead idle
+ * connection, which delays the first transactions after the failover.
  *
  * <h2>Rows that are not states</h2>
  * <p>
@@ -88,9 +88,9 @@
  * that a state was deleted, so that other members do not report it as lost. It expires
  * like any key.
  * <p>
- * Rows of {@code PROCESSHUB_STATE} whose {@code hub_id} begins with {@code @cluster/}
- * are not states. Each running member updates one every 3 s, so that members can report
- * a second cluster on the same tables.
+ * Rows of {@code PROCESSHUB_STATE} whose {@code hub_id} begins with {@code @cluster/} are
+ * not states. Each running member updates one every 3 s, so that members can report a
+ * second cluster on the same tables.
  */
 @NullMarked
 package io.processhub.durability;

@@ -23,9 +23,8 @@ import io.processhub.PartitionToleranceStrategy;
  * database's clock does not affect running members.
  * <p>
  * With HikariCP, the arbiter's connection is opened outside the pool, so an exhausted
- * pool causes no delay. It uses the pool's driver, driver properties, catalog, schema
- * and {@code connection-init-sql}, and reads the current credentials for every
- * reconnect.
+ * pool causes no delay. It uses the pool's driver, driver properties, catalog, schema and
+ * {@code connection-init-sql}, and reads the current credentials for every reconnect.
  * <p>
  * A proxy or wrapper around HikariCP is bypassed only if a check at startup passes: both
  * connections must have the same URL, user, catalog and schema, and the arbiter's table

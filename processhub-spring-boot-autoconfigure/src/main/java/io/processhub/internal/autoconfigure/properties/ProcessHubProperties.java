@@ -42,7 +42,7 @@ import org.springframework.util.unit.DataSize;
  * @param synchronization Propagation of registry changes to other members.
  * @param partitionTolerance Behavior during a network partition.
  * @param leaseDuration Time for which a member may keep running children after a quorum
- * last renewed its lease. Must be the same on all members.
+ * last renewed its lease. While it differs between members, the shortest applies.
  * @param takeover Takeover of the children of a lost member.
  * @param restart Restarting children that end without being stopped.
  * @param durability Persistence of children across a restart of all members.
