@@ -67,7 +67,8 @@ final class ArbiterVoting extends Voting {
     @Override
     boolean mayVoteProvisionally() {
         VoterSet present = voterSet();
-        return present != null && present.voters().size() > 1 && present.hasVoter(member().self()) && !isEstablished() && isSafe();
+        return present != null && present.voters().size() > 1 && present.hasVoter(member().self()) && !isEstablished()
+                && isSafe();
     }
 
     private boolean isSafe() {

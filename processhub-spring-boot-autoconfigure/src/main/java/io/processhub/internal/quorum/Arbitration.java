@@ -301,12 +301,10 @@ final class Arbitration implements VoterSetManager {
         Duration timeout = this.times.duration().multipliedBy(alone ? 1 : 2);
         boolean met = this.member.membership().knowsAllNodes()
                 || isOver(this.member.membership().lastArrival(), MembershipView.SILENCE);
-        return !met || !isOver(this.outsideSince, timeout)
-                || LiveVoterSelector.voters(voterSet)
-                    .keySet()
-                    .stream()
-                    .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), timeout)
-                            && !this.lease.isReading(voter) );
+        return !met || !isOver(this.outsideSince, timeout) || LiveVoterSelector.voters(voterSet)
+            .keySet()
+            .stream()
+            .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), timeout) && !this.lease.isReading(voter));
     }
 
     /**

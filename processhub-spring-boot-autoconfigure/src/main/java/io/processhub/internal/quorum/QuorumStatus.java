@@ -195,7 +195,8 @@ public final class QuorumStatus {
      */
     private boolean isMajoritySlow() {
         VoterSet voterSet = this.voting.voterSet();
-        return voterSet != null && voterSet.quorum() > 1 && this.lease.until()
+        return voterSet != null && voterSet.quorum() > 1
+                && this.lease.until()
                     .isAfter(this.member.now().minus(this.times.duration().multipliedBy(MAX_SUSPENSION)))
                 && this.lease.responsiveVoters()
                     .size() >= (voterSet.isArbitrated() ? voterSet.voters().size() / 2 + 1 : voterSet.quorum());

@@ -149,12 +149,6 @@ class GrantsTest {
         this.quorum.lease().renewPeriodically();
     }
 
-    private long requestRenewal() {
-        this.member.setNow(this.member.now().plusMillis(10));
-        this.quorum.lease().renewPeriodically();
-        return sent(VotingMessage.LeaseRequest.class).getLast().sequence();
-    }
-
     private static final class NoChildren implements GrantConsumer {
 
         @Override

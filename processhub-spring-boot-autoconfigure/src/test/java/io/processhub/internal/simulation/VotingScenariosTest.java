@@ -229,7 +229,7 @@ class VotingScenariosTest {
         // Require a majority of a fixed sample, because not every seed exposes the
         // mutant.
         for (long seed = 0; seed < SEEDS_PER_MUTANT && found <= SEEDS_PER_MUTANT / 2; seed++) {
-            found += isShown(loader, mutant, seed) ? 1 : 0;
+            found += isShown(loader, seed) ? 1 : 0;
         }
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
         assertThat(found).as("seeds that expose %s", mutant).isGreaterThan(SEEDS_PER_MUTANT / 2);
@@ -248,7 +248,7 @@ class VotingScenariosTest {
      * Return whether the scenario fails. The failure must be a child that is active twice
      * or under an outdated epoch, not merely a different outcome.
      */
-    private static boolean isShown(MutantLoader loader, Mutant mutant, long seed) throws ReflectiveOperationException {
+    private static boolean isShown(MutantLoader loader, long seed) throws ReflectiveOperationException {
         try {
             loader.run(seed);
             return false;
