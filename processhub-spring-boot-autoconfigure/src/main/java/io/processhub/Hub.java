@@ -340,8 +340,11 @@ public interface Hub {
     }
 
     /**
-     * A member's full local copy of the registry. Reads need no network access and may be
-     * slightly out of date.
+     * A member's full local copy of the registry. Reads may be slightly out of date.
+     * <p>
+     * An active entity within a range has no record in this copy, so {@link #find},
+     * {@link #list} and {@link #forEach} query its member, and wait for up to three
+     * seconds per page. Other reads need no network access.
      */
     interface Registry {
 

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An event in a hub, as observed by this member. Events are published as Spring
  * application events and are also delivered to {@link Hook hooks}.
+ * <p>
+ * An entity within a range causes events about moves and takeovers only if its type works
+ * without being called, for example by implementing {@link ChildLifecycle}.
  */
 public sealed interface ProcessHubEvent {
 

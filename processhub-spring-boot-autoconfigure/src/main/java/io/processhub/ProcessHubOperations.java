@@ -311,6 +311,7 @@ public interface ProcessHubOperations {
      * Move a child to another member, using the migration strategy. If the child has
      * replicas, the active one moves. The child stays on the target until a member joins
      * or leaves, and then returns to the owner that the distribution strategy selects.
+     * Moving an entity moves its whole range.
      * @param id the child ID
      * @param member the target, one of {@link #members()}
      * @return a future that completes when the target holds the child, or fails with a
@@ -332,7 +333,7 @@ public interface ProcessHubOperations {
      * Stop assigning children to this member. The member keeps its current children and
      * continues to vote, but no other children start on it, move to it or are taken over
      * by it. This lasts until {@link #uncordon()} is called or the hub stops on this
-     * member.
+     * member. It still activates entities in the ranges that it holds.
      * <p>
      * While all members are cordoned, start requests are rejected and the children of a
      * lost member are not taken over. This method returns immediately.

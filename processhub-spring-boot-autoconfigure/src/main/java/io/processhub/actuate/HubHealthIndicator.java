@@ -32,6 +32,10 @@ import org.springframework.context.Lifecycle;
  * <li>{@code DOWN} if the hub has lost its cluster while the application is still
  * running. The application must then be restarted.</li>
  * </ul>
+ * <p>
+ * Check the detail {@code tlsMismatches} on the member that is not ready. Of the running
+ * members, only the oldest searches for peers, and a waiting member may not respond to
+ * it.
  */
 public final class HubHealthIndicator implements HealthIndicator {
 

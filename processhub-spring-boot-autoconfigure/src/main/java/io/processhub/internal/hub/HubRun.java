@@ -538,7 +538,7 @@ final class HubRun {
     }
 
     /**
-     * The oldest member polls.
+     * Return whether this is the oldest member that is not leaving.
      */
     boolean pollsForAll() {
         return this.coordinator.members()
