@@ -172,6 +172,15 @@ class MillionRowsTest {
             assertThat(store.commit(List.of(TransactionalStore.Commit.of(List.of(new MessageChange.Consume(message))))))
                 .isTrue();
         });
+        operations.put("send and consume a message with a state", () -> {
+            ChildKey key = ChildKey.of("k-receiver");
+            entities.write(List.of(Write.between(key, null, ENTRY)));
+            for (MessageChange change : List.of(new MessageChange.Send(message), new MessageChange.Consume(message))) {
+                assertThat(store.commit(List.of(new TransactionalStore.Commit(key, Write.between(key, ENTRY, ENTRY),
+                        Attachments.of(List.of(change))))))
+                    .isTrue();
+            }
+        });
         operations.put("load a bucket", () -> registry.load(7));
         for (int count : List.of(1, 20)) {
             List<ChildKey> keys = IntStream.range(0, count).mapToObj((i) -> ChildKey.of("k1" + i + "-new")).toList();
