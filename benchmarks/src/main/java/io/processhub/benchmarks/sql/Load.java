@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -87,14 +88,19 @@ final class Load {
 
     /**
      * Start calls at a fixed rate without waiting for their replies, and return how many
-     * were started.
+     * were started. As with the accept queue of a server, at most 100 wait for their
+     * thread to run.
      */
     private long arrivals(String workload, long perSecond, long seconds) {
         long begin = System.nanoTime();
         long started = 0;
+        Semaphore unstarted = new Semaphore(100);
         for (long elapsed = 0; elapsed < seconds * 1_000_000_000; elapsed = System.nanoTime() - begin) {
-            if (started < perSecond * elapsed / 1_000_000_000) {
-                Thread.startVirtualThread(() -> call(workload));
+            if (started < perSecond * elapsed / 1_000_000_000 && unstarted.tryAcquire()) {
+                Thread.startVirtualThread(() -> {
+                    unstarted.release();
+                    call(workload);
+                });
                 started++;
             }
             else {

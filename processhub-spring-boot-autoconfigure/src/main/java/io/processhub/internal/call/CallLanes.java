@@ -28,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallLanes implements CallReplies {
 
+    /**
+     * About how much heap a pending call occupies together with its caller's virtual
+     * thread.
+     */
+    private static final int CALLER_BYTES = 5000;
+
     private final CallRoutes routes;
 
     private final Consumer<CallLane.Batch> sender;
@@ -96,7 +102,10 @@ final class CallLanes implements CallReplies {
             return false;
         }
         LoadShedding load = sheddingFor(call, total);
-        LongConsumer admitted = (load != null) ? load.admit(call.key(), System.nanoTime(), call.nanosLeft()) : null;
+        LongConsumer admitted = (load != null)
+                ? load.admit(call.key(), Thread.currentThread().isVirtual() ? Thread.currentThread().threadId() : 0,
+                        System.nanoTime(), call.nanosLeft())
+                : null;
         if (load != null && admitted == null) {
             call.reject(
                     "The call was rejected and not sent, because calls of this method arrive faster than they complete and would time out. Retry later.");
@@ -117,7 +126,9 @@ final class CallLanes implements CallReplies {
     /** Calls are not measured while few are pending, which saves them a lock. */
     private @Nullable LoadShedding sheddingFor(OutgoingCall call, long pending) {
         if (pending >= (long) LoadShedding.MIN_PENDING * IncomingArguments.CALL_OVERHEAD) {
-            return this.shedding.computeIfAbsent(call.method(), (_) -> new LoadShedding(System.nanoTime()));
+            return this.shedding.computeIfAbsent(call.method(),
+                    (_) -> new LoadShedding(System.nanoTime(), Math.max(LoadShedding.MIN_PENDING,
+                            Math.max(this.maxPendingBytes, Runtime.getRuntime().maxMemory() / 4) / CALLER_BYTES)));
         }
         LoadShedding known = this.shedding.get(call.method());
         return (known != null && known.isActive()) ? known : null;

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Shedding begins only if, for two seconds, nearly all replies are late and a new call
  * could not complete in time. A burst, an outage and a method that is merely slow do not
- * meet that condition. This class reads no clock; times are in nanoseconds. Thread-safe.
+ * meet that condition. It begins at once if the threads of the callers endanger the heap.
+ * This class reads no clock; times are in nanoseconds. Thread-safe.
  */
 final class LoadShedding {
 
@@ -32,9 +33,16 @@ final class LoadShedding {
      */
     private final Set<ChildKey> exempt = new HashSet<>();
 
+    /** How many pending calls may have a thread of their own. */
+    private final long crowd;
+
     private Window window;
 
     private int pending;
+
+    private int threads;
+
+    private long lastThread;
 
     private int overloadedWindows;
 
@@ -65,7 +73,8 @@ final class LoadShedding {
 
     }
 
-    LoadShedding(long now) {
+    LoadShedding(long now, long crowd) {
+        this.crowd = crowd;
         this.window = new Window(now);
     }
 
@@ -76,22 +85,32 @@ final class LoadShedding {
     /**
      * Admit a call, and return the action that receives the time of its end, or
      * {@code null} if it is rejected.
+     * @param thread the ID of the calling thread if it is virtual, otherwise 0
+     *
      */
-    synchronized @Nullable LongConsumer admit(ChildKey key, long now, long timeout) {
+    synchronized @Nullable LongConsumer admit(ChildKey key, long thread, long now, long timeout) {
         advance(now);
         this.window.arrived++;
         this.window.longestTimeout = Math.max(this.window.longestTimeout, timeout);
+        // A thread that makes many calls in a row does not wait for them.
+        int ownThread = (thread != 0 && thread != this.lastThread) ? 1 : 0;
+        this.lastThread = thread;
+        if (this.threads >= this.crowd && !isActive()) {
+            this.limit = MIN_PENDING;
+        }
         boolean beyond = isActive() && this.pending >= this.limit;
         if (beyond && (this.exempt.size() >= MIN_PENDING || !this.exempt.add(key))) {
             this.window.rejected++;
             return null;
         }
         this.pending++;
-        return (end) -> ended(beyond ? key : null, end - now, timeout);
+        this.threads += ownThread;
+        return (end) -> ended(beyond ? key : null, ownThread, end - now, timeout);
     }
 
-    private synchronized void ended(@Nullable ChildKey exempted, long duration, long timeout) {
+    private synchronized void ended(@Nullable ChildKey exempted, int ownThread, long duration, long timeout) {
         this.pending--;
+        this.threads -= ownThread;
         this.exempt.remove(exempted);
         if (duration < timeout) {
             this.fastest = Math.min(this.fastest, duration);
@@ -111,7 +130,8 @@ final class LoadShedding {
         this.overloadedWindows = overloaded ? this.overloadedWindows + 1 : 0;
         boolean continues = last.rejected > 0 && this.pending > 0;
         this.limit = (continues || this.overloadedWindows >= OVERLOADED_WINDOWS)
-                ? (int) Math.max(MIN_PENDING, rate * (Math.min(WINDOW, last.longestTimeout / 4) + 1.5 * this.fastest))
+                ? (int) Math.clamp(rate * (Math.min(WINDOW, last.longestTimeout / 4) + 1.5 * this.fastest), MIN_PENDING,
+                        (double) this.crowd)
                 : 0;
         this.window = new Window(now);
     }

@@ -235,7 +235,7 @@ final class HubRun {
         this.entities = new Entities((key) -> threads().isAlive(key) || this.view.find(key).isPresent(),
                 (key) -> calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
                 this.locator::pollsFor, this.background, types, states);
-        IncomingCalls incoming = new IncomingCalls(self.id(), this.locator::recordOf, this::mailbox,
+        IncomingCalls incoming = new IncomingCalls(self.id(), this.locator::recordOf, this::mailboxForCall,
                 this::activateForCaller, types.json());
         ChildObserver guardedObserver = new GuardedObserver(
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
@@ -341,6 +341,11 @@ final class HubRun {
 
     EntityRequests entityRequests() {
         return this.entityRequests;
+    }
+
+    private @Nullable ChildMailbox mailboxForCall(ChildKey key, boolean standingBy) {
+        this.background.callArrived();
+        return mailbox(key, standingBy);
     }
 
     private @Nullable ChildMailbox mailbox(ChildKey key, boolean standingBy) {

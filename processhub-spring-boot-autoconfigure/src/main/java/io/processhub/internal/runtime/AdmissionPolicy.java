@@ -27,20 +27,29 @@ public final class AdmissionPolicy<T> {
     /** What is scarce. */
     enum Pressure {
 
-        NONE(Duration.ZERO),
+        NONE(Duration.ZERO, Integer.MAX_VALUE),
 
         /**
          * A task waits for several round trips where a call waits for one. Fewer tasks
          * would also share fewer statements, and so cost more.
          */
-        PROCESSORS(Duration.ofMillis(200)),
+        PROCESSORS(Duration.ofMillis(200), Integer.MAX_VALUE),
 
-        CONNECTIONS(Duration.ofMillis(50));
+        /**
+         * Processors are scarce and calls need them too. A group then weighs as much as a
+         * few more callers.
+         */
+        CALLS(Duration.ofMillis(200), 24),
+
+        CONNECTIONS(Duration.ofMillis(50), 24);
 
         /** How long the running tasks of a group may take. */
         private final long target;
 
-        Pressure(Duration target) {
+        private final int maxTasks;
+
+        Pressure(Duration target, int maxTasks) {
+            this.maxTasks = maxTasks;
             this.target = target.toNanos();
         }
 
@@ -150,7 +159,7 @@ public final class AdmissionPolicy<T> {
         for (Group group : this.groups.values()) {
             group.slots.values().removeIf((expiry) -> now - expiry > 0);
             // An unused limit shrinks, so that it does not admit a later burst at once.
-            long wanted = Math.min(2L * group.peak, (pressure != Pressure.NONE)
+            long wanted = Math.min(Math.min(2L * group.peak, pressure.maxTasks), (pressure != Pressure.NONE)
                     ? group.completed * pressure.target / Math.max(1, elapsed) : Long.MAX_VALUE);
             long step = Math.ceilDiv(group.limit, 4);
             group.limit = Math.clamp(Math.clamp(wanted, group.limit - step, group.limit + step), this.kind.min(),

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,6 +26,11 @@ public final class BackgroundWork {
 
     /** A thread that waits this long for its start shows that processors are scarce. */
     private static final long MAX_START_DELAY = Duration.ofMillis(5).toNanos();
+
+    /** How long more calls are expected after one. */
+    private static final int TICKS_AFTER_CALL = 10;
+
+    private final AtomicLong ticksSinceCall = new AtomicLong();
 
     private final Map<WorkKind, AdmissionPolicy<Task>> policies = new HashMap<>();
 
@@ -112,9 +118,24 @@ public final class BackgroundWork {
         }
         else {
             // This thread measures the delay even if no task starts.
-            start("admission", () -> adjust(this.connectionsScarce.getAsBoolean() ? Pressure.CONNECTIONS
-                    : this.delayed ? Pressure.PROCESSORS : Pressure.NONE));
+            start("admission", () -> adjust(pressure()));
         }
+    }
+
+    /** Record that a call to a local child has arrived. */
+    public void callArrived() {
+        // Reading is cheaper than writing a field that all processors share.
+        if (this.ticksSinceCall.get() != 0) {
+            this.ticksSinceCall.set(0);
+        }
+    }
+
+    private Pressure pressure() {
+        boolean called = this.ticksSinceCall.incrementAndGet() <= TICKS_AFTER_CALL;
+        if (this.connectionsScarce.getAsBoolean()) {
+            return Pressure.CONNECTIONS;
+        }
+        return !this.delayed ? Pressure.NONE : called ? Pressure.CALLS : Pressure.PROCESSORS;
     }
 
     private synchronized void adjust(Pressure pressure) {

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -27,7 +28,7 @@ class LoadSheddingTest {
 
     private static final long TIMEOUT = 10_000;
 
-    private final LoadShedding shedding = new LoadShedding(0);
+    private final LoadShedding shedding = new LoadShedding(0, 100_000);
 
     private final Queue<Call> waiting = new ArrayDeque<>();
 
@@ -36,6 +37,8 @@ class LoadSheddingTest {
     private LongSupplier duration = () -> 50;
 
     private int children = 100_000;
+
+    private LongSupplier thread = () -> 1;
 
     private long now;
 
@@ -47,7 +50,8 @@ class LoadSheddingTest {
     }
 
     private boolean call(String child) {
-        LongConsumer end = this.shedding.admit(ChildKey.of(child), this.now * MILLI, TIMEOUT * MILLI);
+        LongConsumer end = this.shedding.admit(ChildKey.of(child), this.thread.getAsLong(), this.now * MILLI,
+                TIMEOUT * MILLI);
         this.rejected += (end == null) ? 1 : 0;
         return end != null && this.waiting.add(new Call(this.now + TIMEOUT, end));
     }
@@ -78,6 +82,16 @@ class LoadSheddingTest {
         run(2, 0, true);
         assertThat(this.waiting).isEmpty();
         assertThat(IntStream.range(0, 5000)).allMatch((_) -> call("burst"));
+    }
+
+    @Test
+    void onlyCallsWithTheirOwnThreadsAreLimitedAtOnce() {
+        run(1, 110, false);
+        assertThat(this.rejected).isZero();
+        this.thread = new AtomicLong(1)::incrementAndGet;
+        run(1, 110, false);
+        // The first thread counts once.
+        assertThat(this.rejected).isEqualTo(10_001 - LoadShedding.MIN_PENDING);
     }
 
     @Test

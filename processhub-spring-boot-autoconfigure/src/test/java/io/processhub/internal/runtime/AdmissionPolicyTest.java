@@ -62,7 +62,8 @@ class AdmissionPolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({ "CONNECTIONS, 200, 100", "CONNECTIONS, 5, 4", "PROCESSORS, 40, 80", "PROCESSORS, 5, 10" })
+    @CsvSource({ "CALLS, 200, 24", "CALLS, 5, 10", "CONNECTIONS, 40, 20", "CONNECTIONS, 5, 4", "PROCESSORS, 40, 80",
+            "PROCESSORS, 5, 10" })
     void underPressureTheLimitFollowsTheCompletions(Pressure pressure, int perTick, int expected) {
         this.scarce = pressure;
         add("a", 30_000);
