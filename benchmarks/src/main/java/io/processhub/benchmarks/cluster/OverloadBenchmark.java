@@ -85,7 +85,7 @@ public record OverloadBenchmark(BenchCluster cluster, JdbcTemplate jdbc, Options
                 default -> starved(messages / 5);
             }
             add(scenario, "quorum losses so far", "",
-                    this.cluster.all("quorum-losses").stream().mapToLong(Long::parseLong).sum());
+                    this.cluster.all("quorum-losses").stream().mapToDouble(Double::parseDouble).sum());
         }
     }
 

@@ -19,10 +19,11 @@ class ConfigurationMetadataTest {
 
     private static final Set<String> WITHOUT_DEFAULT = Set.of("processhub.children", "processhub.hubs",
             "processhub.primary", "management.endpoint.processhub.roles", "processhub.cluster.join.max-wait",
-            "processhub.calls.max-queued-size", "processhub.calls.max-queued-size-per-child",
-            "processhub.cluster.labels", "processhub.cluster.member-name", "processhub.cluster.secret",
-            "processhub.cluster.advertised-address", "processhub.partition-tolerance.database.lone-outage",
-            "processhub.cluster.join.members", "processhub.cluster.join.kubernetes", "processhub.cluster.ssl.bundle",
+            "processhub.calls.max-queued-size", "processhub.max-state-memory",
+            "processhub.calls.max-queued-size-per-child", "processhub.cluster.labels", "processhub.cluster.member-name",
+            "processhub.cluster.secret", "processhub.cluster.advertised-address",
+            "processhub.partition-tolerance.database.lone-outage", "processhub.cluster.join.members",
+            "processhub.cluster.join.kubernetes", "processhub.cluster.ssl.bundle",
             "processhub.cluster.ssl.allowed-names", "processhub.partition-tolerance.static-quorum.quorum-size",
             "processhub.partition-tolerance.dynamic-quorum.quorum-size", "processhub.cluster.zone");
 
