@@ -149,7 +149,7 @@ class ValueLossClusterTest {
     @ValueSource(strings = { "[{'amount':500}]", "[{'cents':500,'tip':1}]", "[{'cents':500.5}]", "[{'cents':'many'}]" })
     void messageOfAnotherVersionStaysStoredUntilItCanBeRead(String args) {
         String message = this.hub.send(charge(500).after(Duration.ofDays(1)).onFailure(charge(-1)));
-        String update = "update PROCESSHUB_MESSAGE set args = ?, due_at = 0, poll_at = 0, retry_at = 0 where id = ?";
+        String update = "update PROCESSHUB_MESSAGE set args = ?, due_at = 0, ready_at = 0, poll_at = 0, retry_at = 0 where id = ?";
         this.jdbc.update(update, args.replace('\'', '"'), message);
         await().until(() -> this.jdbc
             .queryForList("select id from PROCESSHUB_MESSAGE where id = ? and last_error is null", message)
