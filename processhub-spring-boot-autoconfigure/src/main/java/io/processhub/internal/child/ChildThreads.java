@@ -113,9 +113,25 @@ public final class ChildThreads {
      */
     public ChildHost hostOfRange(Consumer<CoordinatorInput> range) {
         return this.host.with((signal) -> {
+            CoordinatorInput report = withFailedActivation(signal);
             removeIfExited(signal, this.inRanges);
-            range.accept(signal);
+            range.accept(report);
         }, new LeaseDeadline(this.host.lease()));
+    }
+
+    /**
+     * Only a range learns of a failed activation. The coordinator would restart the
+     * entity indefinitely.
+     */
+    private CoordinatorInput withFailedActivation(CoordinatorInput signal) {
+        if (signal instanceof CoordinatorInput.ChildExited exited) {
+            Incarnation entity = this.inRanges.get(exited.key());
+            if (entity != null && entity.hasFailedToActivate()) {
+                return new CoordinatorInput.ChildExited(exited.key(), exited.epoch(), exited.incarnation(),
+                        new ExitReason.Failed("the entity could not be activated"));
+            }
+        }
+        return signal;
     }
 
     public void startInRange(Effect.StartChild start, ChildHost range) {

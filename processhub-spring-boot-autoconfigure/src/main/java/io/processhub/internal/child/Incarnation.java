@@ -114,6 +114,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private volatile @Nullable Runnable unsubscribe;
 
+    private volatile boolean failedToActivate;
+
     /** The bean, once it has received its state. */
     private volatile ChildTypes.@Nullable Instance initialized;
 
@@ -711,6 +713,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
                     + " could not be activated. The log and the dashboard's Entities view show the cause.");
         this.acting.discardBean();
         state().recordError("activation", ex);
+        this.failedToActivate = true;
         List<IncomingCall> calls = this.mailbox.closeAfterFirstCall(FIRST_CALL);
         for (int i = 0; i < calls.size(); i++) {
             IncomingCall call = calls.get(i);
@@ -736,11 +739,17 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return new ExitReason.Completed();
     }
 
+    /** Return whether this entity could not be activated, and has not been deleted. */
+    boolean hasFailedToActivate() {
+        return this.failedToActivate;
+    }
+
     private void deleteUnread(IncomingCall call) {
         try {
             ChildState unread = this.acting.loader().load(true);
             unread.stage(StateJournal::delete);
             unread.confirm();
+            this.failedToActivate = false;
             call.reply(new CallResult.Shared(null));
         }
         catch (InterruptedException | RuntimeException ex) {

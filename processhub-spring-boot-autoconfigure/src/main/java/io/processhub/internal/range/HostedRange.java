@@ -148,7 +148,8 @@ public final class HostedRange {
         return this.phase == Phase.OPEN;
     }
 
-    private boolean isServing() {
+    /** Return whether entities can be activated. */
+    boolean isServing() {
         return this.phase == Phase.OPEN || this.phase == Phase.REOPENED;
     }
 

@@ -1,9 +1,11 @@
 package io.processhub.internal.range;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -56,6 +58,8 @@ final class RangeInstance {
 
     /** The requested stops that wait for the end of their entities. */
     private final Map<ChildKey, CompletableFuture<Boolean>> stops = new HashMap<>();
+
+    private final ActivationRetries retries = new ActivationRetries();
 
     private volatile int size;
 
@@ -208,10 +212,11 @@ final class RangeInstance {
                 || !this.remembered.isChanged() && this.writes.size() == 0 && remembered().isEmpty())) {
             post(true, this.range::completeIfEmpty);
         }
-        else if (remembered().size() > this.size && isEntitled()) {
+        if (remembered().size() > this.size && isEntitled()) {
             post(true,
                     () -> remembered().stream()
-                        .filter((entity) -> !this.range.keys().contains(entity))
+                        .filter((entity) -> this.range.isServing() && !this.range.keys().contains(entity)
+                                && this.retries.isDue(entity, now()))
                         .forEach(this.environment.wake()));
         }
         writeSoon();
@@ -236,7 +241,10 @@ final class RangeInstance {
 
     private void write(RememberedEntities list) {
         if (!this.ended && isEntitled()) {
-            list.write((inherited) -> this.environment.events().inherited(key(), inherited));
+            list.write((inherited) -> {
+                post(false, () -> inherited.forEach(this.retries::continues));
+                this.environment.events().inherited(key(), inherited);
+            });
         }
     }
 
@@ -244,6 +252,9 @@ final class RangeInstance {
         ChildThreads threads = this.environment.threads();
         switch (effect) {
             case Effect.StartChild entity -> {
+                if (remembered().contains(entity.spec().key())) {
+                    this.retries.continues(entity.spec().key());
+                }
                 remember(entity.spec().key(), true);
                 this.environment.events().activated(entity);
                 this.size = this.range.keys().size();
@@ -274,7 +285,9 @@ final class RangeInstance {
 
     private void exited(CoordinatorInput.ChildExited exited) {
         CompletableFuture<Boolean> stop = this.stops.remove(exited.key());
-        if (stop != null || !(exited.reason() instanceof ExitReason.Stopped)) {
+        boolean retried = this.retries.ended(exited.key(), stop == null && exited.reason() instanceof ExitReason.Failed,
+                now(), Objects.requireNonNullElse(this.host.types().idleTimeout(type()), Duration.ZERO));
+        if (stop != null || !(retried || exited.reason() instanceof ExitReason.Stopped)) {
             remember(exited.key(), false);
         }
         this.range.on(exited, now());

@@ -32,6 +32,9 @@ class Notes {
 
     static final Set<String> notified = ConcurrentHashMap.newKeySet();
 
+    /** How many more times the constructor fails, by child ID. */
+    static final Map<String, Integer> failures = new ConcurrentHashMap<>();
+
     record Notification() {
     }
 
@@ -76,6 +79,9 @@ class Notes {
             this.child = child;
             this.hub = hub;
             activations.merge(child.key().value(), 1, Integer::sum);
+            if (failures.computeIfPresent(child.key().value(), (_, left) -> (left > 0) ? left - 1 : null) != null) {
+                throw new IllegalStateException("A dependency is unavailable");
+            }
         }
 
         @Override

@@ -75,10 +75,11 @@ class RangeOwnershipClusterTest {
         return IntStream.range(10, 40).mapToObj((i) -> prefix + i).toList();
     }
 
-    private static String neighborOf(String id) {
+    private static String neighborOf(String type, String id) {
         return IntStream.iterate(0, (i) -> i + 1)
             .mapToObj((i) -> id + i)
-            .filter((other) -> EntityRanges.of(key(other)).equals(EntityRanges.of(key(id))))
+            .filter((other) -> EntityRanges.of(EntityKeys.of(type, other))
+                .equals(EntityRanges.of(EntityKeys.of(type, id))))
             .findFirst()
             .orElseThrow();
     }
@@ -133,6 +134,7 @@ class RangeOwnershipClusterTest {
             .toList();
         assertThat(notes).isNotEmpty();
         assertThat(subscribers).isNotEmpty();
+        Notes.failures.put(subscribers.getFirst(), 3);
 
         if (killed) {
             this.cluster.kill(third);
@@ -157,7 +159,7 @@ class RangeOwnershipClusterTest {
 
     @Test
     void entityThatHangsDuringAMoveNeitherBlocksItsNeighborNorDeadlocksWithIt() {
-        String neighbor = neighborOf("hanging");
+        String neighbor = neighborOf("note", "hanging");
         note(neighbor).append(3);
         long epoch = note(neighbor).epoch();
         CompletableFuture<Integer> call = this.cluster.hub()
@@ -177,6 +179,34 @@ class RangeOwnershipClusterTest {
         assertThat(call.join()).isEqualTo(3);
         move.join();
         await().until(() -> other.runs(key("hanging").value()));
+    }
+
+    @Test
+    void neighborThatWorksUncalledContinuesWhileAnEntityDelaysTheMove() {
+        String neighbor = neighborOf("subscriber", "slow");
+        String slow = EntityKeys.of("subscriber", "slow").value();
+        this.cluster.hub().entity(Notes.SubscriberApi.class, neighbor).append(1);
+        CompletableFuture<Integer> call = this.cluster.hub()
+            .entity(Notes.SubscriberApi.class, "slow", CallOptions.defaults().withTimeout(Duration.ofSeconds(30)))
+            .hold("");
+        await().until(() -> Notes.holds.containsKey(slow));
+        TestMember other = this.cluster.members()
+            .stream()
+            .filter((member) -> !member.runs(slow))
+            .findFirst()
+            .orElseThrow();
+        String neighborId = EntityKeys.of("subscriber", neighbor).value();
+        int activations = Notes.activations.get(neighborId);
+        CompletableFuture<Void> move = other.hub().move(slow, other.hub().localMember().id());
+        try {
+            await().until(() -> Notes.activations.get(neighborId) > activations);
+        }
+        finally {
+            Notes.holds.remove(slow).complete(true);
+        }
+        call.join();
+        move.join();
+        await().until(() -> other.runs(neighborId));
     }
 
     @Test
