@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.processhub.ChildCallException;
-import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
@@ -87,7 +86,7 @@ class DashboardRepairTest {
 
     private static void actOnFilteredLetters(BrowserPage page, ProcessHubTemplate hub) throws IOException {
         Stream.of("lost-1", "lost-2", "other")
-            .forEach((id) -> hub.send(HubMessage.toChild(Wallet.class, id, Wallet::balance)));
+            .forEach((id) -> hub.send(Wallet.class, id, (wallet) -> wallet.deposit(0, "fails")));
         page.awaitCount("#messages tbody tr", 3);
         confirm(page, "Retry all dead letters");
         page.awaitText("#toast", "Retried 3 dead letters");
@@ -171,6 +170,9 @@ class DashboardRepairTest {
 
         @Override
         public void deposit(long cents, String note) {
+            if (cents == 0) {
+                throw new IllegalArgumentException("The amount is zero");
+            }
             this.state.set(new Balance(balance().cents() + cents, note));
         }
 
