@@ -80,7 +80,7 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
                     "--processhub.durability.initialize-schema=always", "--benchmark.database=" + databaseUrl());
             case "divergence", "dynamic-quorum" -> hub(name, "idle", Trial.USUAL, TOLERANCE + "strategy=" + kind);
             default -> throw new IllegalArgumentException(
-                    "strategies: " + name + " (expected: a name that docs/reference/performance.md lists)");
+                    "strategies: " + name + " (expected: a name that docs/contributing/benchmarks.md lists)");
         };
     }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The number of children that one iteration of the event loop may process. A lease
- * renewal waits for several iterations on its way, so the limit follows their duration,
+ * renewal waits for several iterations of the loop, so the limit follows their duration,
  * which depends on the CPU time that the loop gets.
  */
 final class BatchLimit {
