@@ -116,8 +116,8 @@ final class CoordinatorParts {
         this.stops = new StopRequests(member, view, calls, this.quorum);
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings);
-        this.mapResponses = new MapResponseHandler(member, calls, this.registry.updateRequests(), this.startHandler,
-                this.stops, this.pauses, retryDelay);
+        this.mapResponses = new MapResponseHandler(member, this.registry, this.startHandler, this.stops, this.pauses,
+                retryDelay);
 
         Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine);
         Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine);

@@ -237,6 +237,20 @@ public final class HubCoordinator {
         return this.parts.children.size();
     }
 
+    private void move(CoordinatorInput.Move move) {
+        Runnable begin = () -> {
+            // Process pending membership changes first, or they would cancel the move.
+            this.handshake.publishChanges();
+            this.parts.moveRequests.begin(move);
+        };
+        if (this.parts.children.has(move.key())) {
+            begin.run();
+        }
+        else {
+            this.parts.registry.freshReads().read(List.of(move.key()), begin);
+        }
+    }
+
     private void begin() {
         this.begun = true;
         this.handshake.begin();
@@ -311,12 +325,7 @@ public final class HubCoordinator {
             }
             case CoordinatorInput.Rebalance _ -> rebalanceEverywhere();
             case CoordinatorInput.Refresh _ -> this.handshake.refresh();
-            case CoordinatorInput.Move move -> {
-                // Process pending membership changes first, or they would cancel the
-                // move.
-                this.handshake.publishChanges();
-                this.parts.moveRequests.begin(move);
-            }
+            case CoordinatorInput.Move move -> move(move);
             case CoordinatorInput.Restart restart -> this.parts.restarts.restart(restart);
             case CoordinatorInput.ResetClusterSize reset -> this.parts.quorum.resize(reset.members());
         }

@@ -13,7 +13,9 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
+import io.processhub.internal.registry.FreshReads;
 import io.processhub.internal.registry.MapCalls;
+import io.processhub.internal.registry.Registry;
 import io.processhub.internal.registry.UpdateRequests;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,8 @@ final class MapResponseHandler {
 
     private final MapCalls calls;
 
+    private final FreshReads reads;
+
     private final UpdateRequests updates;
 
     private final Duration retryDelay;
@@ -36,11 +40,12 @@ final class MapResponseHandler {
 
     private final PauseRequests pauses;
 
-    MapResponseHandler(LocalMember member, MapCalls calls, UpdateRequests updates, StartRequestHandler startHandler,
-            StopRequests stops, PauseRequests pauses, Duration retryDelay) {
+    MapResponseHandler(LocalMember member, Registry registry, StartRequestHandler startHandler, StopRequests stops,
+            PauseRequests pauses, Duration retryDelay) {
         this.member = member;
-        this.calls = calls;
-        this.updates = updates;
+        this.calls = registry.calls();
+        this.reads = registry.freshReads();
+        this.updates = registry.updateRequests();
         this.startHandler = startHandler;
         this.stops = stops;
         this.pauses = pauses;
@@ -48,7 +53,9 @@ final class MapResponseHandler {
     }
 
     void onResponse(CoordinatorInput.MapResponse answer) {
-        onExecuted(this.calls.ended(answer.call()), answer.records());
+        if (!this.reads.ended(answer.call(), answer.records())) {
+            onExecuted(this.calls.ended(answer.call()), answer.records());
+        }
     }
 
     private void onExecuted(List<RegistryCommand> commands, List<@Nullable ChildRecord> rows) {
@@ -92,6 +99,9 @@ final class MapResponseHandler {
      * state at that time.
      */
     void failed(CoordinatorInput.MapFailed failed) {
+        if (this.reads.ended(failed.call(), List.of())) {
+            return;
+        }
         List<RegistryCommand> commands = this.calls.ended(failed.call());
         List<ChildKey> keys = commands.stream().map(RegistryCommand::key).toList();
         keys.forEach(this.startHandler::mapFailed);
@@ -105,6 +115,9 @@ final class MapResponseHandler {
      * the hub issued the command itself, it is retried.
      */
     void onRejected(CoordinatorInput.MapRejected refused) {
+        if (this.reads.ended(refused.call(), List.of())) {
+            return;
+        }
         List<RegistryCommand> done = new ArrayList<>();
         List<@Nullable ChildRecord> rows = new ArrayList<>();
         List<RegistryCommand> commands = this.calls.ended(refused.call());

@@ -61,6 +61,20 @@ final class StartRequests {
     }
 
     void begin(CoordinatorInput.Start call) {
+        List<ChildKey> existing = (call.checkExisting() && !this.quorums.isMissing()) ? call.specs()
+            .stream()
+            .map(ChildSpec::key)
+            .filter((key) -> this.registry.view().find(key).isPresent())
+            .toList() : List.of();
+        if (existing.isEmpty()) {
+            decide(call);
+        }
+        else {
+            this.registry.freshReads().read(existing, () -> decide(call));
+        }
+    }
+
+    private void decide(CoordinatorInput.Start call) {
         PendingStart start = new PendingStart(call);
         this.lateStarts.extendDeadlines(call);
         if (this.quorums.isMissing()) {

@@ -25,6 +25,8 @@ public final class Registry {
 
     private final MapCalls calls;
 
+    private final FreshReads freshReads;
+
     private final TombstoneRetention retention;
 
     private final FirstSync firstSync;
@@ -51,6 +53,7 @@ public final class Registry {
         this.updates = new RegistryUpdates(member, view, wanted, new MigrationLogger(member), new HashMap<>(),
                 new StoppedStarts(quorum.voting()::isRequired));
         this.calls = new MapCalls(member, this.updates, quorum);
+        this.freshReads = new FreshReads(member, this.updates);
         this.retention = new TombstoneRetention(member, view, tombstoneRetention);
         this.firstSync = new FirstSync(member, view, strategy, retryDelay);
         this.synchronizer = new Synchronizer(member, this.updates, this.calls, this.retention, strategy, quorum,
@@ -93,6 +96,10 @@ public final class Registry {
 
     public MapCalls calls() {
         return this.calls;
+    }
+
+    public FreshReads freshReads() {
+        return this.freshReads;
     }
 
     public UpdateRequests updateRequests() {

@@ -213,10 +213,44 @@ class HubCoordinatorCallsTest {
     void existingChildFailsTheWholeStart() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         one.receive(new CoordinatorInput.Start(1, specs(3), List.of(), true, TIMEOUT));
+        one.completeMapCalls();
         assertThat(one.take(Effect.CompleteStart.class)).singleElement()
             .satisfies((complete) -> assertThat(complete.result().errors())
                 .containsExactly(new ChildError.AlreadyExists(CHILD.key(), one.inMap(CHILD).claims())));
         assertThat(one.sent(A, Message.StartChildren.class)).isEmpty();
+    }
+
+    @Test
+    void startFollowsAStopThatTheViewLacks() {
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.runsOn(B, 1);
+        one.inMap(new ChildRecord(CHILD, 10, 3, List.of(), 7, one.now().toEpochMilli()));
+        one.receive(new CoordinatorInput.Start(1, specs(1), List.of(), true, TIMEOUT));
+        one.completeMapCalls();
+        assertThat(one.take(Effect.CompleteStart.class)).isEmpty();
+        assertThat(List.of(A, B)).flatMap((member) -> one.sent(member, Message.StartChildren.class)).hasSize(1);
+    }
+
+    @Test
+    void viewRejectsAStartIfTheMapDoesNotRespond() {
+        CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
+        one.receive(new CoordinatorInput.Start(1, specs(1), List.of(), true, TIMEOUT));
+        one.tickAfter(Duration.ofSeconds(2));
+        assertThat(one.take(Effect.CompleteStart.class)).flatMap((complete) -> complete.result().errors())
+            .singleElement()
+            .isInstanceOf(ChildError.AlreadyExists.class);
+        one.completeMapCalls();
+        assertThat(one.take(Effect.CompleteStart.class)).isEmpty();
+    }
+
+    @Test
+    void moveFollowsAStartThatTheViewLacks() {
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.inMap(row(0, new Claim(B.id(), 10, Role.ACTIVE, Claim.State.RUNNING, 1, null)));
+        one.receive(new CoordinatorInput.Move(1, CHILD.key(), A.id()));
+        one.completeMapCalls();
+        assertThat(one.sent(B, Message.MoveChild.class))
+            .containsExactly(new Message.MoveChild(CHILD.key(), 10, A.id()));
     }
 
     @Test

@@ -1,0 +1,57 @@
+package io.processhub.internal.registry;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.RegistryCommand;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Updates records in this member's view before a request is decided on them. The view may
+ * lack a change that another member has already acknowledged to the same client.
+ */
+public final class FreshReads {
+
+    /** If the map does not respond in this time, the view decides. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final LocalMember member;
+
+    private final RegistryUpdates updates;
+
+    private final Map<Long, Runnable> open = new HashMap<>();
+
+    /** Counts down, because {@link MapCalls} uses the positive numbers. */
+    private long lastCall;
+
+    FreshReads(LocalMember member, RegistryUpdates updates) {
+        this.member = member;
+        this.updates = updates;
+    }
+
+    /** Read records from the map, and then run an action, even if that fails. */
+    public void read(List<ChildKey> keys, Runnable action) {
+        long call = --this.lastCall;
+        this.open.put(call, action);
+        this.member.outbox().add(new Effect.CallMap(call, keys.stream().map(RegistryCommand::read).toList()));
+        this.member.later(TIMEOUT, () -> ended(call, List.of()));
+    }
+
+    /** Handle the end of a call to the map, and return whether it was such a read. */
+    public boolean ended(long call, List<@Nullable ChildRecord> rows) {
+        Runnable action = this.open.remove(call);
+        if (action != null) {
+            rows.stream().flatMap(Stream::ofNullable).forEach(this.updates::apply);
+            action.run();
+        }
+        return call < 0;
+    }
+
+}
