@@ -26,7 +26,7 @@ import io.processhub.benchmarks.report.Report;
 public final class EntityBenchmark {
 
     /** The options of {@code entities} and their defaults. */
-    public static final Map<String, String> DEFAULTS = defaults("state,pekko-jdbc",
+    public static final Map<String, String> DEFAULTS = defaults("plain-state,pekko-jdbc",
             "heap,idle,first,pause,kill,join,leave", 100_000, 60);
 
     /** The options of {@code million} and their defaults. */

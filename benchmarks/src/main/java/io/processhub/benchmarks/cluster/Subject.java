@@ -51,9 +51,9 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
      * patient} (a heartbeat timeout that tolerates long GC pauses), {@code tls},
      * {@code hot-swap}, {@code handover} (hot swap with state), {@code threadless}
      * (children without a thread), {@code entities} (which call {@code save}),
-     * {@code state} (entities with a {@code State}), {@code pekko}, {@code pekko-jdbc} or
-     * {@code ignite}. A suffix, as in {@code divergence@38d1d94}, selects the library of
-     * that commit.
+     * {@code state} (entities with a {@code State}), {@code plain-state} (the same
+     * without a proxy), {@code pekko}, {@code pekko-jdbc} or {@code ignite}. A suffix, as
+     * in {@code divergence@38d1d94}, selects the library of that commit.
      */
     static Subject named(String name) {
         String kind = kind(name);
@@ -66,6 +66,8 @@ record Subject(String name, Class<?> main, List<String> jvm, List<String> argume
                     "--processhub.durability.store=jdbc", "--processhub.durability.initialize-schema=always");
             case "state" ->
                 new Subject(name, SqlMember.class, List.of(), named("entities").arguments(), "purse", List.of());
+            case "plain-state" -> new Subject(name, SqlMember.class, List.of("-Dbenchmark.plain=true"),
+                    named("entities").arguments(), "jar", List.of());
             case "threadless" -> hub(name, "threadless", Trial.USUAL);
             case "hot-swap" -> hub(name, "idle", List.of("join"), HOT);
             case "handover" ->

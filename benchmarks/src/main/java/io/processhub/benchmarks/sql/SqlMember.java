@@ -72,7 +72,10 @@ public class SqlMember {
                 (id) -> hub.entity(Purse.class, id).lastDepositAt())
             .offer(console);
         new LargeStates(hub).offer(console);
-        new Population((id) -> hub.entity(Purse.class, id).deposit()).offer(console);
+        boolean plain = context.getEnvironment().getProperty("benchmark.plain", Boolean.class, false);
+        new Population(
+                plain ? (id) -> hub.entity(Jar.class, id).deposit() : (id) -> hub.entity(Purse.class, id).deposit())
+            .offer(console);
         console.on("quorum-losses", (_) -> context.getBean(SqlMember.class).quorumLosses.get());
         new Load(hub, context.getBean(JdbcTemplate.class)).offer(console);
         new ScheduledDeposits(context.getEnvironment().getRequiredProperty("benchmark.database")).offer(console);
@@ -105,6 +108,27 @@ public class SqlMember {
     }
 
     record Funds(long cents) {
+    }
+
+    interface Jar {
+
+        long deposit();
+
+    }
+
+    /** An entity without {@code @Transactional}, for which Spring creates no proxy. */
+    @HubProcess(value = "jar", idleTimeout = "2h")
+    record JarEntity(State<Funds> funds) implements Jar {
+
+        JarEntity {
+            Population.activated();
+        }
+
+        @Override
+        public long deposit() {
+            return this.funds.update(new Funds(0), (old) -> new Funds(old.cents() + 1)).cents();
+        }
+
     }
 
     @HubProcess(value = "purse", idleTimeout = "2h")

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.Claim;
@@ -83,6 +84,9 @@ final class CallLane {
 
     private long notBefore;
 
+    /** No call times out before this time. */
+    private long firstDeadline;
+
     private @Nullable Claim hint;
 
     private String holdReason = "it has not been routed yet";
@@ -106,6 +110,9 @@ final class CallLane {
     }
 
     synchronized void add(OutgoingCall call) {
+        if (isEmpty() || call.isExpired(this.firstDeadline)) {
+            this.firstDeadline = call.deadline();
+        }
         this.waiting.put(this.numbers.getAsLong(), call);
     }
 
@@ -265,6 +272,9 @@ final class CallLane {
      * that is still queued can be reported as not executed.
      */
     synchronized Map<OutgoingCall, CallResult> expired(long now, boolean quorum) {
+        if (now - this.firstDeadline < 0 && !this.sent.isEmpty()) {
+            return Map.of();
+        }
         Map<OutgoingCall, CallResult> expired = new LinkedHashMap<>();
         String text = quorum ? "timed out waiting for a response; the call was "
                 : "timed out while this member has no quorum; the call was ";
@@ -278,6 +288,10 @@ final class CallLane {
         if (this.sent.isEmpty()) {
             this.batchInFlight = 0;
         }
+        this.firstDeadline = now + Stream.concat(this.sent.values().stream(), this.waiting.values().stream())
+            .mapToLong((call) -> call.deadline() - now)
+            .min()
+            .orElse(0);
         return expired;
     }
 

@@ -244,7 +244,12 @@ public final class ChildThreads {
      * scheduled task does not retain an ended incarnation and its state.
      */
     private void watch(Incarnation incarnation, Predicate<Incarnation> stuck, long epoch) {
-        Duration shutdown = incarnation.context().spec().shutdown();
+        // A call is interrupted only when the grace period ends, and needs time to
+        // return.
+        Duration shutdown = incarnation.context()
+            .spec()
+            .shutdown()
+            .plus(incarnation.mailbox().isExecuting() ? RECHECK : Duration.ZERO);
         watch(new WeakReference<>(incarnation), stuck, epoch,
                 (shutdown.compareTo(FIRST_CHECK_DELAY) > 0) ? shutdown : FIRST_CHECK_DELAY, FIRST_CHECK_DELAY);
     }

@@ -64,11 +64,12 @@ public final class JsonStateSerializer implements StateSerializer {
     /**
      * Describe the first field of a state that its bytes do not preserve, if there is
      * one.
+     * @param copy what the bytes were deserialized to
      */
-    public @Nullable String findLoss(Object state, byte[] bytes, Type type) {
+    public @Nullable String findLoss(Object state, byte[] bytes, Object copy, Type type) {
         ValueComparison.Difference loss = this.json.check()
             .findLoss(state, bytes, (value) -> serialize(value, type),
-                    ThrowingFunction.of((written) -> deserialize(written, type)), null);
+                    ThrowingFunction.of((written) -> (written == bytes) ? copy : deserialize(written, type)), null);
         return (loss != null) ? "state" + loss.path() + " " + loss.problem() : null;
     }
 

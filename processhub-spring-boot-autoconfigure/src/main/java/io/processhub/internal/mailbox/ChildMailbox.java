@@ -341,6 +341,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         return !this.running.isEmpty() || hasOpenCalls();
     }
 
+    public synchronized boolean isExecuting() {
+        return !this.running.isEmpty();
+    }
+
     private boolean hasOpenCalls() {
         return !this.waiting.isEmpty() || this.callee == null || this.callee.hasPromises();
     }

@@ -115,6 +115,10 @@ public final class OutgoingCall {
         return this.method;
     }
 
+    public long deadline() {
+        return this.deadline;
+    }
+
     public long nanosLeft() {
         return this.deadline - System.nanoTime();
     }

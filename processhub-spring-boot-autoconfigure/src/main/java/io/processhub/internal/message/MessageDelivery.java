@@ -47,6 +47,8 @@ public final class MessageDelivery implements MessageOutbox {
      */
     private static final int SMALL_PAGE = 2;
 
+    private static final int MEDIUM_PAGE = 8;
+
     private static final int LARGE_PAGE = 32;
 
     private static final int LARGE_MESSAGE = 4096;
@@ -230,13 +232,15 @@ public final class MessageDelivery implements MessageOutbox {
         List<StoredMessage> page = first;
         int limit = SMALL_PAGE;
         Outcome outcome = null;
+        int attempted = 0;
         while (true) {
             Set<String> blocked = new HashSet<>();
             for (StoredMessage message : page) {
                 if (blocked.contains(message.sender())) {
                     continue;
                 }
-                if (outcome != null && (System.nanoTime() - end > 0 || !task.renew())) {
+                // A page that has been read may take a second turn's time.
+                if (attempted++ > 0 && (System.nanoTime() - end > TURN || !task.renew())) {
                     return true;
                 }
                 outcome = (outcome != null && outcome.verdict() == Verdict.NO_RECEIVER) ? outcome
@@ -252,7 +256,14 @@ public final class MessageDelivery implements MessageOutbox {
             if (page.size() < limit) {
                 return false;
             }
-            limit = page.stream().anyMatch((message) -> message.size() > LARGE_MESSAGE) ? SMALL_PAGE : LARGE_PAGE;
+            long left = end - System.nanoTime();
+            if (left < 0) {
+                return true;
+            }
+            // Inboxes share a query only if their limits are equal.
+            boolean fast = (TURN - left) / attempted * LARGE_PAGE < TURN;
+            limit = page.stream().anyMatch((message) -> message.size() > LARGE_MESSAGE) ? SMALL_PAGE
+                    : fast ? LARGE_PAGE : MEDIUM_PAGE;
             page = read(page.getFirst().receiver(), limit);
         }
     }

@@ -55,7 +55,12 @@ public final class AdmissionPolicy<T> {
 
     }
 
+    /** After this long without progress, a task counts as slow. */
+    private static final long SLOW = Duration.ofMillis(300).toNanos();
+
     private final WorkKind kind;
+
+    private Pressure pressure = Pressure.NONE;
 
     /** The group that was served longest ago is first. */
     private final SequencedMap<String, Group> groups = new LinkedHashMap<>();
@@ -76,6 +81,26 @@ public final class AdmissionPolicy<T> {
 
         private int completed;
 
+        /** When a task last started within the limit. */
+        private long admittedAt;
+
+        /** The last task that started beyond the limit. */
+        private @Nullable T overtaker;
+
+        private long overtookAt;
+
+        private boolean hasNewTasks;
+
+        /**
+         * While slow tasks occupy all slots, the newest ones pass them one at a time. If
+         * one of those is slow too, only a task that has arrived since can follow it.
+         */
+        boolean mayOvertake(long now) {
+            return AdmissionPolicy.this.kind.newestFirst() && AdmissionPolicy.this.pressure != Pressure.CONNECTIONS
+                    && now - this.admittedAt > SLOW
+                    && (!this.slots.containsKey(this.overtaker) || this.hasNewTasks && now - this.overtookAt > SLOW);
+        }
+
     }
 
     AdmissionPolicy(WorkKind kind) {
@@ -93,6 +118,7 @@ public final class AdmissionPolicy<T> {
 
     void add(String group, T task) {
         group(group).waiting.add(task);
+        group(group).hasNewTasks = true;
     }
 
     /**
@@ -104,7 +130,8 @@ public final class AdmissionPolicy<T> {
         int fewest = Integer.MAX_VALUE;
         for (Map.Entry<String, Group> entry : this.groups.entrySet()) {
             Group group = entry.getValue();
-            if (!group.waiting.isEmpty() && group.slots.size() < Math.min(group.limit, fewest)) {
+            if (!group.waiting.isEmpty() && group.slots.size() < fewest
+                    && (group.slots.size() < group.limit || group.mayOvertake(now))) {
                 chosen = entry.getKey();
                 fewest = group.slots.size();
             }
@@ -115,6 +142,14 @@ public final class AdmissionPolicy<T> {
         Group group = group(chosen);
         this.groups.putLast(chosen, group);
         T task = this.kind.newestFirst() ? group.waiting.removeLast() : group.waiting.removeFirst();
+        if (group.slots.size() < group.limit) {
+            group.admittedAt = now;
+        }
+        else {
+            group.overtaker = task;
+            group.overtookAt = now;
+            group.hasNewTasks = false;
+        }
         occupy(group, task, now + this.kind.hold().toNanos());
         return task;
     }
@@ -154,6 +189,7 @@ public final class AdmissionPolicy<T> {
      * @param pressure what was scarce in that time
      */
     void adjust(long now, long elapsed, Pressure pressure) {
+        this.pressure = pressure;
         this.groups.values().removeIf((group) -> group.peak == 0 && group.waiting.isEmpty());
         this.running = 0;
         for (Group group : this.groups.values()) {

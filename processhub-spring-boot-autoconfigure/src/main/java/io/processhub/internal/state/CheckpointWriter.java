@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckpointWriter {
 
+    private static final SharedWakeUp WAKE_UP = new SharedWakeUp();
+
     private final StateClaim claim;
 
     private final StateStore store;
@@ -315,7 +317,7 @@ public final class CheckpointWriter {
         CompletableFuture<?> next;
         while (!(interrupted && interruptible) && System.nanoTime() - end < 0 && (next = nextProgress(done)) != null) {
             try {
-                awaitResponse(next, Duration.ofNanos(end - System.nanoTime()));
+                awaitProgress(next, end - System.nanoTime(), timeout);
             }
             catch (InterruptedException ex) {
                 interrupted = true;
@@ -331,8 +333,26 @@ public final class CheckpointWriter {
         if (done.getAsBoolean() || !this.writing) {
             return null;
         }
-        this.progress = Objects.requireNonNullElseGet(this.progress, CompletableFuture::new);
+        this.progress = (this.progress == null || this.progress.isDone()) ? new CompletableFuture<>() : this.progress;
         return this.progress;
+    }
+
+    /**
+     * Wait for progress, possibly returning early. Only a long wait needs its own timer.
+     */
+    private static void awaitProgress(CompletableFuture<?> next, long nanosLeft, Duration timeout)
+            throws InterruptedException {
+        if (nanosLeft < SharedWakeUp.DELAY_NANOS || timeout.toNanos() - nanosLeft > SharedWakeUp.DELAY_NANOS) {
+            awaitResponse(next, Duration.ofNanos(nanosLeft));
+            return;
+        }
+        WAKE_UP.add(next);
+        try {
+            next.get();
+        }
+        catch (ExecutionException ex) {
+            throw new IllegalStateException(ex);
+        }
     }
 
     private void signalProgress() {

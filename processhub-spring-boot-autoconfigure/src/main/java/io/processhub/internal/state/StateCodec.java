@@ -28,6 +28,8 @@ public final class StateCodec {
 
     private final int maxSize;
 
+    private final RecentValues recent = new RecentValues();
+
     private final Set<Type> prepared = ConcurrentHashMap.newKeySet();
 
     /** The classes for which unknown stored fields have been logged. */
@@ -98,11 +100,12 @@ public final class StateCodec {
     private void verifyRoundTrip(ChildKey key, Object state, byte[] bytes, Type type) {
         String loss = null;
         try {
+            Object copy = this.serializer.deserialize(bytes, type);
             if (this.serializer instanceof JsonStateSerializer json) {
-                loss = json.findLoss(state, bytes, type);
-            }
-            else {
-                this.serializer.deserialize(bytes, type);
+                loss = json.findLoss(state, bytes, copy, type);
+                if (loss == null) {
+                    this.recent.put(key, bytes, type, copy);
+                }
             }
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
@@ -146,6 +149,10 @@ public final class StateCodec {
      * @throws ChildStateException if the bytes cannot be read as the given type
      */
     public Object read(ChildKey key, byte[] bytes, Type type, boolean strict) {
+        Object known = this.recent.get(key, bytes, type);
+        if (known != null) {
+            return known;
+        }
         try {
             if (!(this.serializer instanceof JsonStateSerializer json)) {
                 return this.serializer.deserialize(bytes, type);

@@ -90,7 +90,11 @@ public final class StateJournal {
      * {@code null} if there is no table
      */
     public StateJournal(byte @Nullable [] stored, @Nullable Duration keyRetention) {
-        this.envelope = StateEnvelope.decode(stored);
+        this(StateEnvelope.decode(stored), keyRetention);
+    }
+
+    private StateJournal(StateEnvelope envelope, @Nullable Duration keyRetention) {
+        this.envelope = envelope;
         this.receipts = new Receipts(this.envelope, keyRetention);
         this.baseline = state();
     }
@@ -246,7 +250,8 @@ public final class StateJournal {
      * Return the write for changes that may still be rolled back, without applying them.
      */
     public Write preview(Changes tentative) {
-        StateJournal copy = new StateJournal(content());
+        StateJournal copy = this.receipts.hasTable() ? new StateJournal(StateEnvelope.of(state(), alarm()), null)
+                : new StateJournal(content());
         copy.receipts = this.receipts.copy(copy.envelope);
         copy.apply(tentative);
         return new Write(copy.encode(), copy.takeAttachments());

@@ -40,6 +40,10 @@ public final class Attempts {
         return (unit != null) ? unit.attempts().attempt(unit, invocation) : invocation.proceed();
     };
 
+    private static final Advisor FIRST = new DefaultPointcutAdvisor(OUTERMOST);
+
+    private static final Advisor LAST = new DefaultPointcutAdvisor(INNERMOST);
+
     private Function<@Nullable Object, byte @Nullable []> replies = (_) -> null;
 
     private boolean advised;
@@ -71,12 +75,12 @@ public final class Attempts {
                         }));
             }
         }
-        proxy.addAdvice(0, OUTERMOST);
+        proxy.addAdvisor(0, FIRST);
         if (target instanceof Advised inner && !inner.isFrozen()) {
             observe(inner);
         }
         else {
-            proxy.addAdvice(INNERMOST);
+            proxy.addAdvisor(LAST);
         }
     }
 

@@ -170,7 +170,7 @@ final class TransactionConnection implements TransactionSynchronization {
             SharedTransaction joined = this.database.join(holder.getConnection());
             if (joined != null) {
                 this.watches.add(this.database.watch(holder.getConnection(), true));
-                joined.limitIdleTime(Duration.ofMillis(holder.hasTimeout() ? holder.getTimeToLiveInMillis() : 0));
+                joined.limitIdleTime(Duration.ofSeconds(holder.hasTimeout() ? holder.getTimeToLiveInSeconds() : 0));
                 return joined;
             }
         }

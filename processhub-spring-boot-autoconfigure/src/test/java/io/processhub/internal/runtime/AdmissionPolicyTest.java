@@ -54,6 +54,24 @@ class AdmissionPolicyTest {
     }
 
     @Test
+    void newTasksPassSlowOnesWithoutAdmittingTheirBurst() {
+        this.policy = new AdmissionPolicy<>(WorkKind.of("test", 4, 256).withNewestFirst());
+        this.scarce = Pressure.CALLS;
+        add("a", 100);
+        admit();
+        run(30, 0, () -> true);
+        assertThat(this.running).hasSize(5);
+        add("a", 2);
+        assertThat(admit()).containsExactly("a101");
+        this.policy.remove("a", "a101");
+        assertThat(admit()).containsExactly("a100");
+        this.scarce = Pressure.CONNECTIONS;
+        run(10, 0, () -> true);
+        add("a", 1);
+        assertThat(admit()).isEmpty();
+    }
+
+    @Test
     void backlogStartsSlowlyAndUsesSpareCapacity() {
         add("a", 1000);
         assertThat(admit()).containsExactly("a0", "a1", "a2", "a3");

@@ -71,6 +71,23 @@ class StateCodecTest {
     }
 
     @Test
+    void onlyTheLatestImmutableStateIsReadWithoutDeserializing() {
+        record Total(long cents) {
+        }
+        record Items(List<String> names) {
+        }
+        byte[] earlier = this.codec.write(KEY, new Total(1), Total.class);
+        byte[] latest = this.codec.write(KEY, new Total(2), Total.class);
+        assertThat(this.codec.read(KEY, latest, Total.class))
+            .isSameAs(this.codec.read(KEY, latest.clone(), Total.class));
+        assertThat(this.codec.read(KEY, earlier, Total.class)).isEqualTo(new Total(1));
+        assertThat(this.codec.read(KEY, latest, Map.class)).isInstanceOf(Map.class);
+        byte[] mutable = this.codec.write(KEY, new Items(List.of("a")), Items.class);
+        assertThat(this.codec.read(KEY, mutable, Items.class))
+            .isNotSameAs(this.codec.read(KEY, mutable.clone(), Items.class));
+    }
+
+    @Test
     void generatedStateIsReadBackEqualOrRejected() {
         int rejected = 0;
         for (int seed = 0; seed < 1000; seed++) {

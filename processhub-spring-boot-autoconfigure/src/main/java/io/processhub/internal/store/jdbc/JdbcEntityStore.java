@@ -45,11 +45,14 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
 
     private final String hubId;
 
+    private final String updateRow;
+
     /** Create a store. The database is not accessed yet. */
     public JdbcEntityStore(DataSource database, DurableTables tables, String hubId, Duration timeout) {
         this.executor = new SqlExecutor(database, timeout);
         this.table = tables.entityTable();
         this.hubId = hubId;
+        this.updateRow = "update " + this.table + " set epoch = ?, version = ?, content = ?, alarm_at = ?";
     }
 
     /**
@@ -188,9 +191,12 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             .add(where(write.key(), write.expected()))) == 1;
     }
 
+    private Sql where(ChildKey key) {
+        return new Sql(" where hub_id = ? and child_key = ?", this.hubId, key.value());
+    }
+
     private Sql where(ChildKey key, Expected expected) {
-        return where(List.of(key)).add(" and " + EXPECTED, expected.epoch(), expected.minVersion(),
-                expected.maxVersion());
+        return where(key).add(" and " + EXPECTED, expected.epoch(), expected.minVersion(), expected.maxVersion());
     }
 
     /**
@@ -250,13 +256,14 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         if (rows.size() > 1) {
             return session.update(PostgresEntitySql.replace(this.table, this.hubId, rows));
         }
-        Entry entry = rows.getFirst().entry();
-        Expected expected = rows.getFirst().expected();
-        session.requireUnlocked(this.table, where(keys(rows)));
-        return session.update(new Sql("update " + this.table + " set epoch = ?, version = ?, content = ?, alarm_at = ?",
-                entry.epoch(), entry.version(), content(entry), alarm(entry))
-            .add(writtenAt(rows))
-            .add(where(rows.getFirst().key(), expected)));
+        Replace row = rows.getFirst();
+        Entry entry = row.entry();
+        session.requireUnlocked(this.table, where(row.key()));
+        Sql sql = new Sql(this.updateRow, entry.epoch(), entry.version(), content(entry), alarm(entry));
+        if (row.writtenAt() != 0) {
+            sql.add(", written_at = ?", row.writtenAt());
+        }
+        return session.update(sql.add(where(row.key(), row.expected())));
     }
 
     /** The derived table supplies NOWAIT, which an update does not have. */

@@ -275,9 +275,10 @@ public final class SqlSession {
         }
         else if (this.dialect == Dialect.POSTGRESQL) {
             // A select would take the transaction's snapshot too early.
-            try (Statement statement = this.connection.createStatement()) {
-                statement.execute("show idle_in_transaction_session_timeout; show transaction_read_only; "
-                        + postgresIdleLimit(limit));
+            try (PreparedStatement statement = this.connection
+                .prepareStatement("show idle_in_transaction_session_timeout; show transaction_read_only; "
+                        + postgresIdleLimit(limit))) {
+                statement.execute();
                 ResultSet shown = statement.getResultSet();
                 Duration own = shown.next() ? DurationStyle.SIMPLE.parse(shown.getString(1).replace("min", "m"))
                         : Duration.ZERO;
@@ -285,7 +286,7 @@ public final class SqlSession {
                 shown = statement.getResultSet();
                 this.readOnly = shown.next() && shown.getBoolean(1);
                 if (own.isPositive() && own.compareTo(limit) < 0) {
-                    statement.execute(postgresIdleLimit(own));
+                    run(postgresIdleLimit(own));
                 }
             }
         }

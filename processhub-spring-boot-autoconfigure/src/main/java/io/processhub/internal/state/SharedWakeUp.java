@@ -1,0 +1,37 @@
+package io.processhub.internal.state;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Ends many short waits with one timer. A timed wait of a virtual thread wakes the JDK's
+ * timer thread twice, which would cost about a tenth of a confirmed write. Thread-safe.
+ */
+final class SharedWakeUp {
+
+    static final long DELAY_NANOS = Duration.ofMillis(100).toNanos();
+
+    private static final Executor TIMER = CompletableFuture.delayedExecutor(DELAY_NANOS, TimeUnit.NANOSECONDS,
+            Runnable::run);
+
+    private List<CompletableFuture<?>> waits = new ArrayList<>();
+
+    /** Complete a future within the delay. */
+    synchronized void add(CompletableFuture<?> wait) {
+        if (this.waits.isEmpty()) {
+            TIMER.execute(() -> take().forEach((due) -> due.complete(null)));
+        }
+        this.waits.add(wait);
+    }
+
+    private synchronized List<CompletableFuture<?>> take() {
+        List<CompletableFuture<?>> taken = this.waits;
+        this.waits = new ArrayList<>();
+        return taken;
+    }
+
+}
