@@ -75,14 +75,16 @@ final class PendingStart {
         return this.call.durable() ? DURABLE_WINDOW : WINDOW;
     }
 
-    /** Return whether the children are sent in several parts. */
-    boolean isBulk() {
-        return this.call.specs().size() > window();
+    /**
+     * Return whether the responses can take longer than one timeout on a busy cluster.
+     */
+    boolean isLarge() {
+        return this.call.specs().size() > DURABLE_WINDOW;
     }
 
     /** Return how long an owner may wait for a child to run before it responds. */
     long paceMillis() {
-        return (isBulk() && this.call.durable()) ? Math.min(MAX_PACE.toMillis(), this.call.timeout().toMillis() / 2)
+        return (isLarge() && this.call.durable()) ? Math.min(MAX_PACE.toMillis(), this.call.timeout().toMillis() / 2)
                 : 0;
     }
 

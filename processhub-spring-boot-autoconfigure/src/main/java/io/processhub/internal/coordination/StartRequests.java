@@ -198,7 +198,7 @@ final class StartRequests {
             }
         });
         answer.errors().forEach(start::fail);
-        if (start.isBulk()) {
+        if (start.isLarge()) {
             start.restartTimeout(this.member.now());
             sendNext(start);
         }

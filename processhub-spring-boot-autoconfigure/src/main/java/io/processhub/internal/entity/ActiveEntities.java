@@ -1,10 +1,12 @@
 package io.processhub.internal.entity;
 
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.List;
+import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -44,6 +46,15 @@ final class ActiveEntities {
 
     private int skippedRuns;
 
+    /**
+     * The least recently used entities at the last search. They last for several runs, so
+     * that each run passivates a few instead of one run delaying calls with many.
+     */
+    private final Deque<Candidate> candidates = new ArrayDeque<>();
+
+    /** The entities that have been asked to passivate. */
+    private final Set<TimedChild> ending = ConcurrentHashMap.newKeySet();
+
     ActiveEntities(int maxActive, MemoryBudget memory, Function<TimedChild, @Nullable AlarmTimer> alarms) {
         this.maxActive = maxActive;
         this.memory = memory;
@@ -61,6 +72,7 @@ final class ActiveEntities {
 
     void remove(TimedChild incarnation) {
         this.entities.remove(incarnation);
+        this.ending.remove(incarnation);
     }
 
     int size() {
@@ -80,10 +92,10 @@ final class ActiveEntities {
         if (turn) {
             this.skippedRuns = (now.toEpochMilli() >= this.firstIdle.get() && passivateIdle(now)) ? MAX_SKIPPED_RUNS
                     : 0;
+            // Candidates that have ended otherwise must not stay reachable.
+            this.candidates.clear();
         }
-        if (turn || size() - ENTITIES_PER_RUN > this.maxActive || this.memory.excess() > 0) {
-            evict(now);
-        }
+        evict(now, turn || size() - ENTITIES_PER_RUN > this.maxActive);
     }
 
     /** Passivate idle entities, and return whether more remain. */
@@ -95,7 +107,8 @@ final class ActiveEntities {
             Passivation entity = entry.getValue();
             AlarmTimer alarm = this.alarms.apply(entry.getKey());
             first = Math.min(first, entity.idleAt().toEpochMilli());
-            if (entity.isIdle(now, alarm) && !entity.isRequested() && entity.request(now, alarm) && --left == 0) {
+            if (entity.isIdle(now, alarm) && !entity.isRequested() && request(entry.getKey(), entity, now)
+                    && --left == 0) {
                 first = Long.MIN_VALUE;
                 break;
             }
@@ -104,43 +117,51 @@ final class ActiveEntities {
         return left == 0;
     }
 
-    private record Candidate(long idleNanos, TimedChild incarnation, Passivation entity) {
+    private boolean request(TimedChild incarnation, Passivation entity, Instant now) {
+        return entity.request(now, this.alarms.apply(incarnation)) && this.ending.add(incarnation);
+    }
+
+    private record Candidate(long lastUsedNanos, TimedChild incarnation, Passivation entity) {
     }
 
     /** Passivate the least recently used entities until the rest is within the limits. */
-    synchronized void evict(Instant now) {
+    void evict(Instant now) {
+        evict(now, true);
+    }
+
+    private synchronized void evict(Instant now, boolean searchIsDue) {
+        this.ending.removeIf((entity) -> Optional.ofNullable(get(entity)).filter(Passivation::isRequested).isEmpty());
+        // Entities end meanwhile. Reading these first errs toward passivating too few.
+        long freed = this.ending.stream().mapToLong(ActiveEntities::footprint).sum();
+        int leaving = this.ending.size();
         long bytes = this.memory.excess();
-        if (bytes == 0 && size() <= this.maxActive) {
-            this.memory.setExhausted(false);
-            return;
-        }
-        // Sort a snapshot of the idle times, because concurrent calls could change them
-        // during the sort.
-        long nanos = System.nanoTime();
-        List<Candidate> candidates = new ArrayList<>(size());
-        long freed = 0;
-        for (Map.Entry<TimedChild, Passivation> entry : this.entities.entrySet()) {
-            if (entry.getValue().isRequested()) {
-                freed += footprint(entry.getKey());
+        int count = size() - leaving - this.maxActive;
+        boolean maySearch = searchIsDue || bytes > 0;
+        while ((count > 0 || freed < bytes) && (maySearch || !this.candidates.isEmpty())) {
+            Candidate next = this.candidates.poll();
+            if (next == null) {
+                findCandidates();
+                maySearch = false;
             }
-            else {
-                candidates
-                    .add(new Candidate(nanos - entry.getValue().lastUsedNanos(), entry.getKey(), entry.getValue()));
-            }
-        }
-        int count = candidates.size() - this.maxActive;
-        if (count > 0 || freed < bytes) {
-            candidates.sort(Comparator.comparingLong(Candidate::idleNanos).reversed());
-        }
-        for (int i = 0; i < candidates.size() && (count > 0 || freed < bytes); i++) {
-            Candidate candidate = candidates.get(i);
-            long size = footprint(candidate.incarnation());
-            if (candidate.entity().request(now, this.alarms.apply(candidate.incarnation()))) {
-                count--;
-                freed += size;
+            else if (next.lastUsedNanos() == next.entity().lastUsedNanos() && !next.entity().isRequested()) {
+                long size = footprint(next.incarnation());
+                if (request(next.incarnation(), next.entity(), now)) {
+                    count--;
+                    freed += size;
+                }
             }
         }
         this.memory.setExhausted(bytes > 0 && freed == 0);
+    }
+
+    /** Sorts a snapshot of the times, because concurrent calls could change them. */
+    private void findCandidates() {
+        long nanos = System.nanoTime();
+        this.entities.entrySet()
+            .stream()
+            .map((entry) -> new Candidate(entry.getValue().lastUsedNanos(), entry.getKey(), entry.getValue()))
+            .sorted(Comparator.comparingLong((candidate) -> candidate.lastUsedNanos() - nanos))
+            .forEachOrdered(this.candidates::add);
     }
 
     private static long footprint(TimedChild entity) {

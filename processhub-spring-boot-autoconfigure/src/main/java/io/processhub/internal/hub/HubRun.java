@@ -272,7 +272,7 @@ final class HubRun {
         EntityEvents events = new EntityEvents(self.id(), listener, cluster);
         Reactivation reactivation = new Reactivation(this.background, this.calls);
         this.ranges = new LocalRanges(this.threads, rules, clock, () -> !isRejoining(System.nanoTime()), events,
-                reactivation::request);
+                reactivation::request, this.background);
         this.conversion = new RangeConversion(rules, this.threads.host(),
                 () -> this.coordinator.quorum().held() && this.coordinator.knowsAllNodes(),
                 (keys) -> this.requests.stopUnchecked(keys, Ending.BY_HUB), reactivation::request);

@@ -1,8 +1,8 @@
 package io.processhub.internal.mailbox;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -19,11 +19,12 @@ final class CallQueue {
 
     static final int MAX_CALLS = 10_000;
 
+    /** Shared by all empty queues, and never changed. */
+    private static final Deque<Entry> NONE = new ArrayDeque<>(0);
+
     private final ExecutionMonitor monitor;
 
-    @SuppressWarnings("JdkObsolete") // It is smaller when empty, and shrinks again after
-                                     // a burst.
-    private final Deque<Entry> entries = new LinkedList<>();
+    private Deque<Entry> entries = NONE;
 
     private long bytes;
 
@@ -56,6 +57,7 @@ final class CallQueue {
             if (this.entries.isEmpty() || call.deadline() - this.earliestDeadline < 0) {
                 this.earliestDeadline = call.deadline();
             }
+            this.entries = isEmpty() ? new ArrayDeque<>(2) : this.entries;
             this.entries.add(new Entry(call, size));
         }
         return rejection;
@@ -101,6 +103,7 @@ final class CallQueue {
                 return entry.call();
             }
         }
+        this.entries = NONE;
         return null;
     }
 

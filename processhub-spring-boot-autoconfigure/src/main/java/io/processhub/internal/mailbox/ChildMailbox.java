@@ -58,7 +58,8 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      */
     private Set<Thread> committing = Collections.emptySet();
 
-    private final CallStartLatch startLatch = new CallStartLatch();
+    /** Only a child with a {@code run} method has one. */
+    private volatile @Nullable CallStartLatch startLatch;
 
     /** The call target, or {@code null} until the bean has been created. */
     private @Nullable Callee callee;
@@ -222,13 +223,15 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      * @see CallStartLatch
      */
     public void openWhenReady(Object bean, ChildMethods methods) {
-        this.startLatch.arm(methods);
+        CallStartLatch latch = new CallStartLatch();
+        latch.arm(methods);
+        this.startLatch = latch;
         open(bean, methods);
     }
 
     /** Signal that the child is ready for calls. */
     public void signalReady() {
-        this.startLatch.signalReady();
+        Optional.ofNullable(this.startLatch).ifPresent(CallStartLatch::signalReady);
     }
 
     private boolean isFree() {
@@ -282,7 +285,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     private void work(IncomingCall call, Callee opened) {
         VirtualThreadSchedulerTuner.recordProgress();
         try {
-            this.startLatch.await();
+            CallStartLatch latch = this.startLatch;
+            if (latch != null) {
+                latch.await();
+            }
         }
         catch (InterruptedException ex) {
             log.debug("The child was stopped before the call started.", ex);
@@ -327,7 +333,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private synchronized List<IncomingCall> drain(@Nullable IncomingCall first) {
         this.closed = true;
-        this.startLatch.close();
+        Optional.ofNullable(this.startLatch).ifPresent(CallStartLatch::close);
         List<IncomingCall> all = new ArrayList<>();
         if (first != null) {
             all.add(first);

@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 import io.processhub.ChildCallException.Reason;
@@ -41,7 +40,7 @@ public final class ReplyGate {
 
     private final boolean pipelined;
 
-    private final AtomicLong uses = new AtomicLong();
+    private long uses;
 
     private volatile long lastUsedMillis;
 
@@ -58,8 +57,8 @@ public final class ReplyGate {
     }
 
     /** Return how many calls have ended. */
-    public long uses() {
-        return this.uses.get();
+    public synchronized long uses() {
+        return this.uses;
     }
 
     /** Return when the latest call ended, by the application's clock. */
@@ -96,7 +95,9 @@ public final class ReplyGate {
      */
     CallResult release(CallResult result, Runnable commit) {
         touch();
-        this.uses.incrementAndGet();
+        synchronized (this) {
+            this.uses++;
+        }
         try {
             commit.run();
             return result;

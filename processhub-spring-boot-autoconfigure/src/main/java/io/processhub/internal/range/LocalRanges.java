@@ -22,6 +22,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -40,8 +41,8 @@ public final class LocalRanges implements Runnable {
 
     /** See {@link RangeInstance.Environment} for the parameters. */
     public LocalRanges(ChildThreads threads, RangeRules rules, InstantSource clock, BooleanSupplier current,
-            EntityEvents events, Consumer<ChildKey> wake) {
-        this.environment = new RangeInstance.Environment(threads, rules, clock, current, events, wake);
+            EntityEvents events, Consumer<ChildKey> wake, BackgroundWork background) {
+        this.environment = new RangeInstance.Environment(threads, rules, clock, current, events, wake, background);
     }
 
     /**

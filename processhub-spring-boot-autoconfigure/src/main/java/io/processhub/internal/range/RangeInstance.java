@@ -23,6 +23,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.StateClaim;
@@ -61,6 +62,8 @@ final class RangeInstance {
 
     private final ActivationRetries retries = new ActivationRetries();
 
+    private final PacedClose closing;
+
     private volatile int size;
 
     private volatile boolean open = true;
@@ -75,12 +78,13 @@ final class RangeInstance {
      * @param wake activates an entity wherever it belongs, in the background
      */
     record Environment(ChildThreads threads, RangeRules rules, InstantSource clock, BooleanSupplier current,
-            EntityEvents events, Consumer<ChildKey> wake) {
+            EntityEvents events, Consumer<ChildKey> wake, BackgroundWork background) {
     }
 
     RangeInstance(Effect.StartChild start, @Nullable RangeInstance previous, Environment environment) {
         this.start = start;
         this.environment = environment;
+        this.closing = new PacedClose(environment.background(), this::size);
         this.range = new HostedRange(start, (previous != null) ? previous.range : null, this::execute, this::report);
         this.host = environment.threads().hostOfRange(this::onSignal);
         this.remembered = this.host.types().worksUncalled(type())
@@ -187,7 +191,7 @@ final class RangeInstance {
     /** Execute an action of the coordinator, without occupying its thread. */
     void on(Effect effect, long epoch, int incarnation) {
         if (epoch == this.start.claim().epoch() && incarnation == this.start.claim().incarnation()) {
-            post(false, () -> this.range.on(effect, now()));
+            this.closing.execute(effect, () -> post(false, () -> this.range.on(effect, now())));
         }
     }
 
@@ -205,6 +209,9 @@ final class RangeInstance {
     }
 
     void tick(boolean cordoned) {
+        if (this.closing.isWaiting() && !isEntitled()) {
+            this.closing.flush();
+        }
         if (!this.open) {
             post(true, () -> this.range.tick(now(), isEntitled()));
         }

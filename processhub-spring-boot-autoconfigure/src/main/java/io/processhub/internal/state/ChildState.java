@@ -2,7 +2,6 @@ package io.processhub.internal.state;
 
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,7 +57,7 @@ public final class ChildState {
     /** Created for the first call with an idempotency key. */
     private @Nullable KeyAdmission keys;
 
-    private final AtomicBoolean abandoned = new AtomicBoolean();
+    private volatile boolean abandoned;
 
     private volatile Access access = Access.OPEN;
 
@@ -373,7 +372,7 @@ public final class ChildState {
      */
     public void abandon(String problem) {
         this.owner.fence();
-        if (this.abandoned.compareAndSet(false, true) && !this.superseded) {
+        if (markAbandoned() && !this.superseded) {
             String suppressed = unconfirmed.next(problem, System.nanoTime());
             if (suppressed != null) {
                 log.warn("A write of child {} was not confirmed, so the child restarts from its stored state{}: {}",
@@ -383,8 +382,14 @@ public final class ChildState {
         }
     }
 
+    private synchronized boolean markAbandoned() {
+        boolean first = !this.abandoned;
+        this.abandoned = true;
+        return first;
+    }
+
     public boolean isAbandoned() {
-        return this.abandoned.get();
+        return this.abandoned;
     }
 
     /**

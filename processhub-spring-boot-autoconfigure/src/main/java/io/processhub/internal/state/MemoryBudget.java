@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemoryBudget {
 
-    /** The size of an active entity without its state. */
+    /** The size of an active entity without its state, its bean's data and any proxy. */
     static final int ENTITY_BYTES = 1950;
 
     private static final double PASSIVATE_ABOVE = 0.95;

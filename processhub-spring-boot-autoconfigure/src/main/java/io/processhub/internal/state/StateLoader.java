@@ -4,7 +4,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 
 import io.processhub.ChildStateException;
@@ -39,7 +38,7 @@ public final class StateLoader {
      * Whether the child has run before but started without a state, and that has not been
      * reported.
      */
-    private final AtomicBoolean startedEmpty = new AtomicBoolean();
+    private volatile boolean startedEmpty;
 
     private volatile @Nullable CompletionStage<HubStores.Opened> prefetched;
 
@@ -146,8 +145,8 @@ public final class StateLoader {
         if (this.request.stampsWrites() && state.row() == null) {
             state.change((journal) -> journal.stampWrites(this.checkpoints.entities().clock()::millis));
         }
-        this.startedEmpty.set(this.request.resumed() && entry.bytes() == null && state.read(StateJournal::isEmpty)
-                && entry.lineage().origin() >= this.newOrigin);
+        this.startedEmpty = this.request.resumed() && entry.bytes() == null && state.read(StateJournal::isEmpty)
+                && entry.lineage().origin() >= this.newOrigin;
         reportLoss();
         this.loaded = state;
         return state;
@@ -157,11 +156,15 @@ public final class StateLoader {
         return this.loaded;
     }
 
+    private synchronized boolean takeStartedEmpty() {
+        boolean taken = this.startedEmpty;
+        this.startedEmpty = false;
+        return taken;
+    }
+
     private void reportLoss() {
-        if (this.startedEmpty.get()
-                && this.checkpoints.store().mapOf(this.request.type()) instanceof ReplicatedStateStore map
-                && map.hasLostPartitionOf(this.claim.key()) && this.owner.holdsClaim()
-                && this.startedEmpty.getAndSet(false)) {
+        if (this.startedEmpty && this.checkpoints.store().mapOf(this.request.type()) instanceof ReplicatedStateStore map
+                && map.hasLostPartitionOf(this.claim.key()) && this.owner.holdsClaim() && takeStartedEmpty()) {
             this.checkpoints.lost(this.claim.key(), StateLostEvent.Cause.NO_COPY);
         }
     }

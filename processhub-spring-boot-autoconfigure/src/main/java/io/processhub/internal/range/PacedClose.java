@@ -1,0 +1,72 @@
+package io.processhub.internal.range;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntSupplier;
+
+import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.WorkKind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a large range serve its entities until the member has time to end them. If all
+ * ranges of a leaving member closed at once, every call would wait for all its entities.
+ * Thread-safe.
+ */
+final class PacedClose {
+
+    static final int MIN_ENTITIES = 32;
+
+    private static final WorkKind CLOSE = WorkKind.of("range-close", 4, 64);
+
+    private static final long PROGRESS_INTERVAL = Duration.ofMillis(10).toNanos();
+
+    private final BackgroundWork background;
+
+    private final IntSupplier entities;
+
+    private @Nullable Runnable waiting;
+
+    PacedClose(BackgroundWork background, IntSupplier entities) {
+        this.background = background;
+        this.entities = entities;
+    }
+
+    /** Run an action of the coordinator, which must not block, after all earlier ones. */
+    synchronized void execute(Effect effect, Runnable action) {
+        flush();
+        boolean orderly = effect instanceof Effect.FreezeChild
+                || effect instanceof Effect.StopChild stop && stop.orderly();
+        if (orderly && this.entities.getAsInt() >= MIN_ENTITIES) {
+            this.waiting = action;
+            this.background.execute(CLOSE, "", (_) -> close());
+        }
+        else {
+            action.run();
+        }
+    }
+
+    synchronized boolean isWaiting() {
+        return this.waiting != null;
+    }
+
+    /** Run the waiting action now. */
+    synchronized void flush() {
+        Runnable action = this.waiting;
+        this.waiting = null;
+        Optional.ofNullable(action).ifPresent(Runnable::run);
+    }
+
+    /** An entity that is slow to end does not delay the next range. */
+    private void close() {
+        int before = Integer.MAX_VALUE;
+        flush();
+        for (int left = this.entities.getAsInt(); left > 0 && left < before; left = this.entities.getAsInt()) {
+            before = left;
+            LockSupport.parkNanos(PROGRESS_INTERVAL);
+        }
+    }
+
+}
