@@ -158,11 +158,11 @@ final class StateMap implements EntityCatalog {
      */
     long measureLocalBytes() {
         LongAdder bytes = new LongAdder();
-        this.hazelcast.<StateKey, StateEntry>getMap(this.name).localKeySet((entry) -> {
-            byte[] content = entry.getValue().copy().bytes();
+        this.hazelcast.<StateKey, StateEntry>getMap(this.name).localKeySet(new LocalPredicate<>((key, entry) -> {
+            byte[] content = entry.copy().bytes();
             bytes.add(ReplicatedStateStore.ENTRY_BYTES + ((content != null) ? content.length : 0L));
             return false;
-        });
+        }));
         return bytes.sum() * Math.min(
                 this.hazelcast.getCluster().getMembers().stream().filter((member) -> !member.isLiteMember()).count(),
                 1L + this.hazelcast.getConfig().findMapConfig(this.name).getTotalBackupCount());
@@ -173,11 +173,11 @@ final class StateMap implements EntityCatalog {
      * or crash, up to the given time. Blocks.
      */
     List<ChildKey> findDeletions(long before) {
-        return this.hazelcast.<StateKey, StateEntry>getMap(this.name).localKeySet((entry) -> {
-            StateCopy copy = entry.getValue().copy();
-            return !copy.hasContent() && EntityKeys.isEntity(entry.getKey().child())
+        return this.hazelcast.<StateKey, StateEntry>getMap(this.name).localKeySet(new LocalPredicate<>((key, entry) -> {
+            StateCopy copy = entry.copy();
+            return !copy.hasContent() && EntityKeys.isEntity(key.child())
                     && Math.max(copy.lineage().origin(), copy.lineage().deletedAt()) <= before;
-        }).stream().map(StateKey::child).toList();
+        })).stream().map(StateKey::child).toList();
     }
 
 }
