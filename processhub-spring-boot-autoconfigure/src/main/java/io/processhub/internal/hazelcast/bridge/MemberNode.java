@@ -5,12 +5,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.logging.Level;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
@@ -25,6 +28,7 @@ import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
 import com.hazelcast.internal.nio.Connection;
 import com.hazelcast.internal.nio.ConnectionListener;
+import com.hazelcast.internal.partition.PartitionReplica;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import com.hazelcast.internal.partition.impl.PartitionStateManagerImpl;
 import com.hazelcast.internal.partition.membergroup.DefaultMemberGroup;
@@ -213,6 +217,15 @@ public final class MemberNode {
             }
             listener.log(event);
         });
+    }
+
+    /** Return the nodes that hold a partition and its first backups, without blocking. */
+    public Set<UUID> holdersOf(int partition, int backups) {
+        return IntStream.rangeClosed(0, backups)
+            .mapToObj(this.node.getPartitionService().getPartition(partition, false)::getReplica)
+            .filter(Objects::nonNull)
+            .map(PartitionReplica::uuid)
+            .collect(Collectors.toSet());
     }
 
 }

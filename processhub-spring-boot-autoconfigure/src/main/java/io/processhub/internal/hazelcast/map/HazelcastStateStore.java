@@ -49,6 +49,8 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
 
     private final StateMap map;
 
+    private final WriteWindow window = new WriteWindow(BATCH_TIMEOUT);
+
     private final Duration timeLimit;
 
     /** Distinguishes this member from another one that holds the same epoch. */
@@ -200,8 +202,14 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
         TimedResponse<Map<ChildKey, StateCopy>> answer = new TimedResponse<>(this.timeLimit);
         // Send from a short-lived thread instead of the child's thread. Hazelcast keeps 8
         // KB buffers for each thread that serializes, until that thread ends.
-        Thread.startVirtualThread(() -> this.map.apply(commands, strict)
-            .whenComplete((states, failure) -> pass(states, handleMissedBackup(commands, failure), answer)));
+        Thread.startVirtualThread(() -> {
+            this.window.enter(commands.stream().mapToInt(StateCommand::size).sum(),
+                    () -> this.map.holdersOf(commands.getFirst().key()), answer);
+            if (!answer.isDone()) {
+                this.map.apply(commands, strict)
+                    .whenComplete((states, failure) -> pass(states, handleMissedBackup(commands, failure), answer));
+            }
+        });
         return answer;
     }
 

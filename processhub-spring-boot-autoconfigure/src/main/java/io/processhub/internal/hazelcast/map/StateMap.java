@@ -20,6 +20,7 @@ import com.hazelcast.map.IMap;
 import com.hazelcast.partition.PartitionService;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.EntityCatalog;
@@ -129,6 +130,18 @@ final class StateMap implements EntityCatalog {
 
     AlarmIndex openAlarmIndex() {
         return new MapAlarmIndex(this.hazelcast, this.name);
+    }
+
+    /** Return the nodes that hold a child's entry and its backups. Never throws. */
+    Set<UUID> holdersOf(ChildKey child) {
+        try {
+            return MemberNode.of(this.hazelcast)
+                .holdersOf(partitionOf(child), this.hazelcast.getConfig().findMapConfig(this.name).getBackupCount());
+        }
+        catch (RuntimeException ex) {
+            // The write fails too, and reports the cause.
+            return Set.of();
+        }
     }
 
     int partitionOf(ChildKey child) {

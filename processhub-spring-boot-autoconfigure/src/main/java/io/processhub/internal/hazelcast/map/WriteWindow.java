@@ -1,0 +1,46 @@
+package io.processhub.internal.hazelcast.map;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import org.springframework.util.ConcurrentReferenceHashMap;
+
+/**
+ * Limits the bytes of large writes that are in flight. On a congested connection, backups
+ * are acknowledged too late, and the retries would congest it further. Each set of
+ * members has its own window, so that a frozen member delays only the writes that need
+ * it. Thread-safe.
+ */
+final class WriteWindow {
+
+    static final int WINDOW_BYTES = 512 * 1024;
+
+    static final int LARGE_BYTES = 32 * 1024;
+
+    private final Duration maxHold;
+
+    private final Map<Set<?>, Semaphore> windows = new ConcurrentReferenceHashMap<>();
+
+    /** Create windows in which a write without a response counts for a limited time. */
+    WriteWindow(Duration maxHold) {
+        this.maxHold = maxHold;
+    }
+
+    /** Block until a write fits, and count it until its response completes. */
+    void enter(int bytes, Supplier<Set<?>> members, CompletableFuture<?> response) {
+        if (bytes >= LARGE_BYTES) {
+            Semaphore window = this.windows.computeIfAbsent(members.get(), (_) -> new Semaphore(WINDOW_BYTES, true));
+            int permits = Math.min(bytes, WINDOW_BYTES);
+            window.acquireUninterruptibly(permits);
+            response.copy()
+                .orTimeout(this.maxHold.toNanos(), TimeUnit.NANOSECONDS)
+                .whenComplete((_, _) -> window.release(permits));
+        }
+    }
+
+}
