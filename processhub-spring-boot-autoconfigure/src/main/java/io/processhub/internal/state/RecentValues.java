@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 import io.processhub.ChildKey;
-import io.processhub.distribution.TextHash;
 import io.processhub.internal.json.ValueJson;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +25,7 @@ final class RecentValues {
     }
 
     private static int slot(ChildKey key) {
-        return (int) TextHash.spread(key.hashCode()) & (SLOTS - 1);
+        return Math.floorMod(key.hashCode(), SLOTS);
     }
 
     /** Record what some bytes were deserialized to. */

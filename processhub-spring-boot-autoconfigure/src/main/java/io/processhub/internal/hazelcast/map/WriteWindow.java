@@ -1,20 +1,19 @@
 package io.processhub.internal.hazelcast.map;
 
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-
-import org.springframework.util.ConcurrentReferenceHashMap;
+import java.util.stream.Stream;
 
 /**
  * Limits the bytes of large writes that are in flight. On a congested connection, backups
- * are acknowledged too late, and the retries would congest it further. Each set of
- * members has its own window, so that a frozen member delays only the writes that need
- * it. Thread-safe.
+ * are acknowledged too late, and the retries would congest it further. The hash of a
+ * write's members selects its window, so that a frozen member delays only the writes that
+ * need it. Thread-safe.
  */
 final class WriteWindow {
 
@@ -24,7 +23,9 @@ final class WriteWindow {
 
     private final Duration maxHold;
 
-    private final Map<Set<?>, Semaphore> windows = new ConcurrentReferenceHashMap<>();
+    private final List<Semaphore> windows = Stream.generate(() -> new Semaphore(WINDOW_BYTES, true))
+        .limit(256)
+        .toList();
 
     /** Create windows in which a write without a response counts for a limited time. */
     WriteWindow(Duration maxHold) {
@@ -34,7 +35,7 @@ final class WriteWindow {
     /** Block until a write fits, and count it until its response completes. */
     void enter(int bytes, Supplier<Set<?>> members, CompletableFuture<?> response) {
         if (bytes >= LARGE_BYTES) {
-            Semaphore window = this.windows.computeIfAbsent(members.get(), (_) -> new Semaphore(WINDOW_BYTES, true));
+            Semaphore window = this.windows.get(Math.floorMod(members.get().hashCode(), this.windows.size()));
             int permits = Math.min(bytes, WINDOW_BYTES);
             window.acquireUninterruptibly(permits);
             response.copy()
