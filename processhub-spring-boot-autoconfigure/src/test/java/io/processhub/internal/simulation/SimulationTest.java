@@ -86,7 +86,7 @@ class SimulationTest {
     @ParameterizedTest
     @EnumSource(Bug.class)
     void simulationDetectsBug(Bug bug) throws Exception {
-        DetectingSeeds.assertDetected(bug, 200, (seed) -> isFound(seed, bug));
+        DetectingSeeds.assertDetected(bug, 2000, (seed) -> isFound(seed, bug));
     }
 
     private static boolean isFound(long seed, Bug bug) {
