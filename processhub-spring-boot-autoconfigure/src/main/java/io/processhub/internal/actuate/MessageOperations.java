@@ -27,6 +27,8 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 /** Lists, retries and discards the stored messages of a hub for an operator. */
 public record MessageOperations(OperatedHub hub) {
 
+    private static final String NO_MATCH = "No dead letter matched. Errors that management.endpoint.processhub.show-values hides are not searched; filter those by receiver or method.";
+
     private static final int BATCH = 100;
 
     private static final int MAX_PER_REQUEST = 100_000;
@@ -144,7 +146,8 @@ public record MessageOperations(OperatedHub hub) {
                 after = page.next();
             }
             while (after != null && seen.size() < MAX_PER_REQUEST);
-            return Map.of("count", count, "more", after != null);
+            return (count == 0 && search != null) ? Map.of("count", count, "more", false, "hint", NO_MATCH)
+                    : Map.of("count", count, "more", after != null);
         });
     }
 

@@ -29,7 +29,7 @@ final class DatabaseMaintenance implements DueWork.Source {
 
     private static final Logger log = EscapingLogger.of(DatabaseMaintenance.class);
 
-    private static final int PAGE = 5000;
+    private final PageSize pages = new PageSize();
 
     private final HubRun run;
 
@@ -119,10 +119,20 @@ final class DatabaseMaintenance implements DueWork.Source {
             this.sweepDue = false;
             this.sweptUpTo = "";
         }
-        List<Map.Entry<ChildKey, Long>> page = (this.sweptUpTo != null)
-                ? ((ConditionalEntityStore) this.store.rows().entities()).scanEmpty(this.sweptUpTo, PAGE) : List.of();
+        this.empty = List.of();
+        if (this.sweptUpTo != null) {
+            scanAfter(this.sweptUpTo);
+        }
+    }
+
+    private void scanAfter(String key) {
+        int size = this.pages.begin();
+        long begin = System.nanoTime();
+        List<Map.Entry<ChildKey, Long>> page = ((ConditionalEntityStore) this.store.rows().entities()).scanEmpty(key,
+                size);
+        this.pages.completed(size, Duration.ofNanos(System.nanoTime() - begin));
         this.empty = page.stream().filter((row) -> row.getValue() > 0 && EntityKeys.isEntity(row.getKey())).toList();
-        this.sweptUpTo = (page.size() == PAGE) ? page.getLast().getKey().value() : null;
+        this.sweptUpTo = (page.size() == size) ? page.getLast().getKey().value() : null;
     }
 
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -52,7 +53,19 @@ final class PassivatedEntityLoss implements DueWork.Source {
      */
     private final AtomicLong lostAt = new AtomicLong();
 
+    /**
+     * Local entities that were written since the last poll, which may already be
+     * passivated.
+     */
+    private final Set<ChildKey> written = ConcurrentHashMap.newKeySet();
+
     private boolean listed;
+
+    /**
+     * Had no state at the last poll. The loss of their partition may not have been
+     * reported yet.
+     */
+    private final Set<ChildKey> empty = new HashSet<>();
 
     private int polls;
 
@@ -63,6 +76,16 @@ final class PassivatedEntityLoss implements DueWork.Source {
             .stream()
             .filter((type) -> !checkpoints.store().isDurable(type) && types.hasState(type))
             .toList();
+        if (!this.types.isEmpty()) {
+            checkpoints.onWritten(this::written);
+        }
+    }
+
+    private void written(ChildKey key) {
+        if (this.written.size() < SAMPLE_SIZE && EntityKeys.isEntity(key)
+                && this.types.contains(EntityKeys.type(key))) {
+            this.written.add(key);
+        }
     }
 
     /**
@@ -105,14 +128,29 @@ final class PassivatedEntityLoss implements DueWork.Source {
                 .forEach((entity) -> this.stored.add(entity.key()));
         }
         this.listed = true;
+        for (ChildKey key : this.written) {
+            if (this.written.remove(key) && (hasRoom() || this.stored.contains(key))) {
+                this.seen.add(key);
+            }
+        }
         Map<ChildKey, Optional<ChildRecord>> active = this.registry
             .findEntities(Stream.concat(this.seen.stream(), this.stored.stream()).distinct().toList());
+        Set<ChildKey> wasEmpty = Set.copyOf(this.empty);
+        this.empty.clear();
         for (ChildKey key : List.copyOf(this.seen)) {
             if (Optional.empty().equals(active.get(key)) && this.lostAt.get() == 0) {
-                this.seen.remove(key);
                 StoredState state = map.peek(key);
-                var _ = (state != null && StateCopy.of(state).hasContent()) ? this.stored.add(key)
-                        : this.stored.remove(key);
+                if (state != null && StateCopy.of(state).hasContent()) {
+                    this.seen.remove(key);
+                    this.stored.add(key);
+                }
+                else if (wasEmpty.contains(key)) {
+                    this.seen.remove(key);
+                    this.stored.remove(key);
+                }
+                else {
+                    this.empty.add(key);
+                }
             }
         }
         this.stored.stream()

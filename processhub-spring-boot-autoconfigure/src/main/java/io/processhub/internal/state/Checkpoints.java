@@ -215,10 +215,10 @@ public final class Checkpoints {
     }
 
     /**
-     * Set the listener for stored changes. It is called under a lock, and must not block.
+     * Add a listener for stored changes. It is called under a lock, and must not block.
      */
-    public void onWritten(Consumer<ChildKey> listener) {
-        this.writeListener = listener;
+    public synchronized void onWritten(Consumer<ChildKey> listener) {
+        this.writeListener = this.writeListener.andThen(listener);
     }
 
     void written(ChildKey key) {

@@ -193,6 +193,8 @@ class StoredDataEndpointClusterTest {
         assertThat(this.hiding.get(list + "malformed").list("messages")).isEmpty();
         assertThat(post("discard-dead-letters", Map.of("search", " ")).status()).isEqualTo(400);
         assertThat(post("discard-dead-letters", Map.of("serach", "x")).status()).isEqualTo(400);
+        assertThat(post("retry-dead-letters", Map.of("search", "nomatch")).body().path("hint").asString())
+            .contains("show-values");
 
         assertThat(post("retry-dead-letters", Map.of("search", "bulk")).body().path("count").asInt()).isEqualTo(130);
         await().until(() -> this.showing.get(list + "bulk").list("messages").count() == 130);

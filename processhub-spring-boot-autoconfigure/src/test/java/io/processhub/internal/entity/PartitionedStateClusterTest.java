@@ -190,7 +190,7 @@ class PartitionedStateClusterTest {
     @ExtendWith(OutputCaptureExtension.class)
     void lossOfEveryCopyIsReportedAndRunningChildrenRestoreTheirOwn(CapturedOutput log) {
         start("ordinary");
-        IntStream.range(0, 40).forEach((i) -> till(0, "memory-" + i).add(1));
+        IntStream.range(0, 120).forEach((i) -> till(0, "memory-" + i).add(1));
         Tills.probe.advance(Duration.ofMinutes(11));
         await().until(() -> this.cluster.hub().children().size() == 40);
         List<String> local = this.ids.stream().filter(member(0)::runs).toList();
