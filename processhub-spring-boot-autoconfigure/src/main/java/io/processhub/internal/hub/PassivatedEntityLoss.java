@@ -128,7 +128,7 @@ final class PassivatedEntityLoss implements DueWork.Source {
                 .forEach((entity) -> this.stored.add(entity.key()));
         }
         this.listed = true;
-        for (ChildKey key : this.written) {
+        for (ChildKey key : List.copyOf(this.written)) {
             if (this.written.remove(key) && (hasRoom() || this.stored.contains(key))) {
                 this.seen.add(key);
             }

@@ -394,9 +394,14 @@ public final class Grants {
             unused.put(key, (epoch == null) ? 0 : epoch);
         }
         if (ask.holder.equals(this.member.self())) {
-            this.voting.voters()
-                .forEach((voter) -> this.member.send(voter.node(),
-                        new VotingMessage.GrantWithdrawal(this.member.self(), sequence, unused)));
+            VotingMessage.GrantWithdrawal withdrawal = new VotingMessage.GrantWithdrawal(this.member.self(), sequence,
+                    unused);
+            // The message to this member is lost if its node is merging, and its vote
+            // would then contest the real holders forever.
+            if (keys.stream().map(this.table::holderOf).anyMatch(ask.holder::equals)) {
+                this.table.withdraw(withdrawal);
+            }
+            this.voting.voters().forEach((voter) -> this.member.send(voter.node(), withdrawal));
         }
         this.member.work().soon(keys);
         this.member.timers().at(again, () -> retry(keys, again));

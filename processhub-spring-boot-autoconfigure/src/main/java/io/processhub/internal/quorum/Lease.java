@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 import io.processhub.ChildKey;
@@ -57,6 +58,9 @@ public final class Lease {
     private Instant validSince = Instant.MIN;
 
     private boolean urgent;
+
+    /** Until when the renewal of an expired lease may wait for further votes. */
+    private @Nullable Instant patientUntil;
 
     Lease(LocalMember member, LeaseTimes times, Voting voting) {
         this.member = member;
@@ -312,9 +316,11 @@ public final class Lease {
     private void count(Round round) {
         VoterSet voterSet = this.voting.voterSet();
         int votes = (voterSet == null) ? 0 : voterSet.count(round.votes());
-        if (voterSet == null || votes < voterSet.quorum() || round.confirmers().isEmpty()) {
+        if (voterSet == null || votes < voterSet.quorum() || round.confirmers().isEmpty()
+                || awaitsVotes(round, votes, voterSet)) {
             return;
         }
+        this.patientUntil = null;
 
         Instant before = this.until;
         Instant end = endOf(round);
@@ -326,6 +332,22 @@ public final class Lease {
             cover(round.version());
             this.member.outbox().add(new Effect.Renewed(end));
         }
+    }
+
+    /**
+     * A renewal after a pause ends the children that it excludes at once. It therefore
+     * waits briefly if the outstanding votes could still include them.
+     */
+    private boolean awaitsVotes(Round round, int votes, VoterSet voterSet) {
+        int possible = this.voting.voters().size();
+        if (isValid() || round.contested()
+            .values()
+            .stream()
+            .noneMatch((against) -> votes - against < voterSet.quorum() && possible - against >= voterSet.quorum())) {
+            return false;
+        }
+        this.patientUntil = Objects.requireNonNullElse(this.patientUntil, this.member.now().plus(this.times.grace()));
+        return this.member.now().isBefore(this.patientUntil);
     }
 
     /**

@@ -21,6 +21,8 @@ import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Footprint;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static io.processhub.internal.coordination.CoordinatorHarness.B;
@@ -92,6 +94,40 @@ class GrantsTest {
         answer(A, second.sequence(), Map.of());
         answer(B, second.sequence(), Map.of());
         assertThat(this.quorum.lease().epochOf(KEY)).isEqualTo(second.grants().get(KEY));
+    }
+
+    /** A member's messages to itself are lost when its node gets a new ID in a merge. */
+    @Test
+    void ownVoteIsWithdrawnWithoutAMessage() {
+        this.quorum.table().grant(ask().getFirst(), this.member.now());
+        assertThat(this.quorum.table().holderOf(KEY)).isEqualTo(A.id());
+        settle(KEY);
+        assertThat(this.quorum.table().holderOf(KEY)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void oneContestingVoterEndsAChildAfterAPauseOnlyIfNoOtherResponds(boolean responds) {
+        this.member.membership()
+            .nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), B.node(), C.node())),
+                    this.member.now());
+        this.member.membership().introduce(C, this.member.now());
+        this.quorum.lease().hold(KEY, 5);
+        for (int round = 0; round < 2; round++) {
+            this.member.setNow(this.member.now().plusMillis(250));
+            this.quorum.lease().renewPeriodically();
+            long sequence = sent(VotingMessage.LeaseRequest.class).getFirst().sequence();
+            for (Member voter : responds ? List.of(A, B, C) : List.of(A, B)) {
+                this.quorum.lease()
+                    .receive(new VotingMessage.LeaseResponse(voter.id(), sequence, true,
+                            voter.equals(B) ? Map.of(KEY, 9L) : Map.of(),
+                            new VotingMessage.VoterStatus(TERM, TERM, null, VotingMessage.Knowledge.ALL),
+                            Duration.ofSeconds(1)));
+                this.quorum.lease().endLimited();
+            }
+        }
+        assertThat(this.quorum.lease().isValid()).isTrue();
+        assertThat(this.quorum.lease().covers(KEY)).isEqualTo(responds);
     }
 
     /** Measure the retained entries, excluding outgoing messages. */
