@@ -95,7 +95,7 @@ final class ActiveEntities {
             // Candidates that have ended otherwise must not stay reachable.
             this.candidates.clear();
         }
-        evict(now, turn || size() - ENTITIES_PER_RUN > this.maxActive);
+        this.memory.recordPassivationRun(evict(now, turn || size() - ENTITIES_PER_RUN > this.maxActive));
     }
 
     /** Passivate idle entities, and return whether more remain. */
@@ -129,7 +129,8 @@ final class ActiveEntities {
         evict(now, true);
     }
 
-    private synchronized void evict(Instant now, boolean searchIsDue) {
+    /** Return whether memory must be freed, but no entity can be passivated. */
+    private synchronized boolean evict(Instant now, boolean searchIsDue) {
         this.ending.removeIf((entity) -> Optional.ofNullable(get(entity)).filter(Passivation::isRequested).isEmpty());
         // Entities end meanwhile. Reading these first errs toward passivating too few.
         long freed = this.ending.stream().mapToLong(ActiveEntities::footprint).sum();
@@ -151,7 +152,7 @@ final class ActiveEntities {
                 }
             }
         }
-        this.memory.setExhausted(bytes > 0 && freed == 0);
+        return bytes > 0 && freed == 0;
     }
 
     /** Sorts a snapshot of the times, because concurrent calls could change them. */

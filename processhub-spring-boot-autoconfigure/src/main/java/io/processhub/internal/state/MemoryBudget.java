@@ -28,7 +28,15 @@ public final class MemoryBudget {
     /** The part of the budget above which no state in the maps may grow. */
     private static final double GROWTH = 0.65;
 
+    /**
+     * After this many periodic runs in a row that can passivate nothing, activations are
+     * rejected instead of waiting. A single run may only have met short calls.
+     */
+    static final int BLOCKED_RUNS = 10;
+
     private final long limit;
+
+    private final AtomicInteger blockedRuns = new AtomicInteger();
 
     private final AtomicLong active = new AtomicLong();
 
@@ -40,8 +48,6 @@ public final class MemoryBudget {
     private final RecentFailure rejection = new RecentFailure();
 
     private volatile long measured;
-
-    private volatile boolean exhausted;
 
     private volatile Runnable passivation = () -> {
     };
@@ -64,7 +70,10 @@ public final class MemoryBudget {
     void resize(long before, long after) {
         this.loaded.addAndGet(Long.signum(after) - Long.signum(before));
         this.active.addAndGet(after - before);
-        if (after > before && excess() > 0) {
+        if (after == 0 && before > 0) {
+            this.blockedRuns.set(0);
+        }
+        else if (after > before && excess() > 0) {
             this.passivation.run();
         }
     }
@@ -114,9 +123,9 @@ public final class MemoryBudget {
         return (used > part(PASSIVATE_ABOVE)) ? used - part(PASSIVATE_DOWN_TO) : 0;
     }
 
-    /** Record whether too many entities are busy to free the excess. */
-    public void setExhausted(boolean exhausted) {
-        this.exhausted = exhausted;
+    /** Record whether a periodic run found an excess, but only busy entities. */
+    public void recordPassivationRun(boolean blocked) {
+        this.blockedRuns.updateAndGet((runs) -> blocked ? Math.min(runs + 1, BLOCKED_RUNS) : 0);
     }
 
     /**
@@ -131,7 +140,8 @@ public final class MemoryBudget {
 
     /** Return why an activation is rejected, or {@code null} if it fits or soon will. */
     public @Nullable String rejectActivation() {
-        return (this.exhausted && !hasRoom(0)) ? reject("Entities that cannot be passivated") : null;
+        return (this.blockedRuns.get() == BLOCKED_RUNS && !hasRoom(0)) ? reject("Entities that cannot be passivated")
+                : null;
     }
 
     /**

@@ -70,6 +70,15 @@ class MemoryBudgetClusterTest {
     }
 
     @Test
+    void sequentialCallsToEntitiesThatDoNotFitTogetherAreNotRejected() {
+        draft(0).append(8 * SIZE);
+        for (int i = 1; i <= 10; i++) {
+            assertThat(note(0).append(1)).isEqualTo(i);
+            assertThat(draft(0).length()).isEqualTo(8 * SIZE);
+        }
+    }
+
+    @Test
     void statesInMemoryAreRejectedAndNoneIsLost() {
         AtomicInteger stored = new AtomicInteger();
         assertRejected(() -> {
