@@ -138,7 +138,7 @@ class EntityRangesClusterTest {
     void callsThatWaitForAnActivationKeepTheirOrder() {
         for (String id : idsOfOneRange("ordered", 6)) {
             WalletApi wallet = this.cluster.members().get(id.hashCode() & 1).hub().entity(WalletApi.class, id);
-            assertThat(Stream.generate(() -> wallet.depositLater(1)).limit(5).toList()).map(CompletableFuture::join)
+            assertThat(Stream.generate(() -> wallet.depositAsync(1)).limit(5).toList()).map(CompletableFuture::join)
                 .containsExactly(1L, 2L, 3L, 4L, 5L);
         }
     }

@@ -122,6 +122,9 @@ class Wallets {
 
         CompletableFuture<Long> depositLater(long cents);
 
+        /** Unlike {@link #depositLater}, this deposits before the next call begins. */
+        CompletableFuture<Long> depositAsync(long cents);
+
         long depositAndWait(long cents);
 
         long withdraw(long cents) throws InsufficientFunds;
@@ -214,6 +217,11 @@ class Wallets {
         @Override
         public CompletableFuture<Long> depositLater(long cents) {
             return CompletableFuture.supplyAsync(() -> deposit(cents), Thread::startVirtualThread);
+        }
+
+        @Override
+        public CompletableFuture<Long> depositAsync(long cents) {
+            return CompletableFuture.completedFuture(deposit(cents));
         }
 
         @Override
