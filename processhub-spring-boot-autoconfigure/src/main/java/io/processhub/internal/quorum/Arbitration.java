@@ -233,13 +233,20 @@ final class Arbitration implements VoterSetManager {
      */
     private void actAsNonVoter() {
         ArbiterRecord last = this.lastRecord;
+        boolean vacant = last == null || last.voterSet().voters().isEmpty();
+        if (vacant && !this.forced && !hasMetAllNodes()) {
+            // They may be voters that a restored backup lacks. The turns begin once they
+            // are known.
+            this.outsideSince = this.member.now();
+            return;
+        }
         if (!isTurn() || isBackingOff()) {
             return;
         }
         if (!this.forced && knowsLaterVoters(last)) {
             readSoon();
         }
-        else if (last == null || last.voterSet().voters().isEmpty() || this.forced) {
+        else if (last == null || vacant || this.forced) {
             takeOver(last, null);
         }
         else if (isAnyVoterResponsive(last.voterSet())) {
@@ -299,12 +306,15 @@ final class Arbitration implements VoterSetManager {
         // duration.
         boolean alone = this.arbiterLease.isShortWhenAlone() && this.member.membership().otherNodes().isEmpty();
         Duration timeout = this.times.duration().multipliedBy(alone ? 1 : 2);
-        boolean met = this.member.membership().knowsAllNodes()
-                || isOver(this.member.membership().lastArrival(), MembershipView.SILENCE);
-        return !met || !isOver(this.outsideSince, timeout) || LiveVoterSelector.voters(voterSet)
+        return !hasMetAllNodes() || !isOver(this.outsideSince, timeout) || LiveVoterSelector.voters(voterSet)
             .keySet()
             .stream()
             .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), timeout) && !this.lease.isReading(voter));
+    }
+
+    private boolean hasMetAllNodes() {
+        return this.member.membership().knowsAllNodes()
+                || isOver(this.member.membership().lastArrival(), MembershipView.SILENCE);
     }
 
     /**

@@ -3,12 +3,15 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,6 +63,24 @@ class LoneVoterTest {
         stage.awaitQuorum(stage.a());
         stage.join();
         assertThat(losesQuorum(stage, 30)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 200, 3000 })
+    void aNewMemberDoesNotReplaceTheVotersThatABackupLacks(int handshakeMillis) {
+        ScenarioCluster stage = new ScenarioCluster(Seeds.one(), ARBITER);
+        Simulation simulation = stage.simulation();
+        simulation.arbiter().restoreEmptyBackup();
+        // The voters cannot write their record again before the new member reads it.
+        simulation.alive().forEach((voter) -> simulation.arbiter().cut(voter, Duration.ofSeconds(6)));
+        long records = simulation.arbiter().replacements();
+        stage.dropMessages((_, sent) -> Stream.of(stage.a(), stage.b(), stage.c()).noneMatch(sent::to));
+        simulation.join();
+        stage.advance(handshakeMillis);
+        stage.dropMessages((_, _) -> false);
+        stage.advance(5900 - handshakeMillis);
+        assertThat(simulation.arbiter().replacements()).isEqualTo(records);
+        stage.await("four voters", () -> stage.a().quorum().required() == 4);
     }
 
     private static boolean losesQuorum(ScenarioCluster stage, int seconds) {

@@ -175,6 +175,11 @@ final class SimArbiter {
         return !this.calm;
     }
 
+    /** Restore a backup that was taken before any member ran. */
+    void restoreEmptyBackup() {
+        this.last = null;
+    }
+
     /** Disable all faults. */
     void calm() {
         this.slow = false;
