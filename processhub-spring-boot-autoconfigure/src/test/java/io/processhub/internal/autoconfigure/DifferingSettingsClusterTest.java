@@ -68,7 +68,7 @@ class DifferingSettingsClusterTest {
         assertThat(healthDetails(other)).containsEntry("differingSettings",
                 other.getBean(Hub.class).differingSettings());
         eldest.close();
-        assertThat(other.getBean(Hub.class).differingSettings()).isEmpty();
+        await().untilAsserted(() -> assertThat(other.getBean(Hub.class).differingSettings()).isEmpty());
         assertThat(healthDetails(other)).doesNotContainKey("differingSettings");
     }
 

@@ -180,8 +180,9 @@ class H2TransactionsClusterTest extends DatabaseContracts {
         }
         await().until(() -> upToDate.get() == 9_999);
         assertThat(this.cluster.bean(LocalHub.class).watches().keys()).hasSize(1);
-        long during = usedHeap();
-        assertThat(during - before).isLessThan(8 << 20);
+        // The listeners' threads may still be ending, and not every collection compacts
+        // the whole heap.
+        long during = await().until(H2TransactionsClusterTest::usedHeap, (used) -> used - before < 8 << 20);
         List<WeakReference<StateWatch>> closed = watches.stream()
             .map(WeakReference::new)
             .collect(Collectors.toCollection(ArrayList::new));
