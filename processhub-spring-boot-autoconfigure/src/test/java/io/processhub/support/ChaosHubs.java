@@ -60,7 +60,7 @@ public final class ChaosHubs extends TestHubs {
      * Make the member pausable, and discard its events, which a long run would pile up.
      */
     @Override
-    Parts customize(Parts parts, MemberPause pause) {
+    protected Parts customize(Parts parts, MemberPause pause) {
         return new Parts(pause.cluster(parts.cluster()), pause.map(parts.map()),
                 pause.store(this.counts.watched(parts.store())), (event) -> {
                 });

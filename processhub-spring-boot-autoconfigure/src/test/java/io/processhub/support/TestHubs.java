@@ -183,10 +183,10 @@ public class TestHubs implements AutoCloseable {
     }
 
     /** The parts of a member that a subclass can wrap or replace. */
-    record Parts(Cluster cluster, RegistryMap map, StateStore store, HubListener listener) {
+    public record Parts(Cluster cluster, RegistryMap map, StateStore store, HubListener listener) {
     }
 
-    Parts customize(Parts parts, MemberPause pause) {
+    protected Parts customize(Parts parts, MemberPause pause) {
         return parts;
     }
 

@@ -424,7 +424,8 @@ final class HubRun {
         if (before != null) {
             // Wait for the first scan of the registry map. After a restart, a sole member
             // has no other way to find its children.
-            Polling.await(this.coordinator.registry().synchronizer()::hasScanned, HANDSHAKE_TIMEOUT);
+            Polling.await(() -> this.coordinator.registry().synchronizer().hasScanned() || !this.gate.isOpen(),
+                    FIRST_SYNC_TIMEOUT);
         }
         this.timer.add("renew the watches", this.notifications);
         this.timer.add("inform the members that only call", this.callers);

@@ -3,6 +3,8 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -13,17 +15,22 @@ import io.processhub.ChildSpec;
 import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.MemberPause;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+
+import org.springframework.aop.framework.ProxyFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -90,6 +97,30 @@ class HubRestartClusterTest {
             }
             assertThat(only.template.find("c1").orElseThrow().epoch()).isGreaterThan(epoch);
             assertThat(only.template.find("c0")).isEmpty();
+        }
+    }
+
+    @Test
+    void restartWaitsForASlowScanOfTheRegistry() throws Exception {
+        try (TestHubs hubs = new TestHubs() {
+            @Override
+            protected Parts customize(Parts parts, MemberPause pause) {
+                ProxyFactory slow = new ProxyFactory(parts.map());
+                slow.addAdvice((MethodInterceptor) (call) -> {
+                    Object result = call.proceed();
+                    return (call.getMethod().getName().equals("scan") && result instanceof CompletionStage<?> scan)
+                            ? scan.thenApplyAsync((rows) -> rows,
+                                    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS))
+                            : result;
+                });
+                return new Parts(parts.cluster(), (RegistryMap) slow.getProxy(), parts.store(), parts.listener());
+            }
+        }) {
+            TestHubs.TestMember only = hubs.join();
+            only.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
+            only.hub.stop(STOP_TIMEOUT);
+            only.hub.start();
+            assertThat(only.template.children()).hasSize(CHILDREN);
         }
     }
 
