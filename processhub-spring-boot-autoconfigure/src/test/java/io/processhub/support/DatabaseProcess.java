@@ -2,8 +2,6 @@ package io.processhub.support;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +29,8 @@ final class DatabaseProcess {
 
     private final Process process;
 
+    private final Path log;
+
     /**
      * Start the server.
      * @param signal the signal that terminates the server abruptly
@@ -38,6 +38,7 @@ final class DatabaseProcess {
     DatabaseProcess(String signal, List<String> program, Path log) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", "-c", WRAPPER_SCRIPT, "sh", signal));
         command.addAll(program);
+        this.log = log;
         this.process = new ProcessBuilder(command).redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
@@ -55,6 +56,22 @@ final class DatabaseProcess {
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
+        }
+    }
+
+    /**
+     * Stop the server with its signal, so that it can release its shared memory. If it
+     * has already ended unexpectedly, fail with its log.
+     */
+    void stop() throws IOException {
+        // A process that has ended has no command, even before the shell reaps it.
+        boolean crashed = this.process.isAlive()
+                && this.process.children().noneMatch((server) -> server.info().command().isPresent());
+        this.process.getOutputStream().close();
+        this.process.onExit().join();
+        if (crashed) {
+            throw new AssertionError("The database server ended unexpectedly:\n"
+                    + Files.readString(this.log, StandardCharsets.ISO_8859_1));
         }
     }
 
@@ -104,12 +121,6 @@ final class DatabaseProcess {
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 
 import javax.sql.DataSource;
 
+import io.processhub.test.FreePorts;
+
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.util.FileSystemUtils;
@@ -37,15 +39,18 @@ public final class MariaDbServer implements AutoCloseable {
     private MariaDbServer() {
         try {
             this.directory = Files.createTempDirectory("processhub-mariadb");
-            this.port = DatabaseProcess.freePort();
+            this.port = FreePorts.first(1);
             DatabaseProcess.chown(this.directory, "mysql");
             String data = "--datadir=" + this.directory.resolve("data");
+            // A starting server deletes all temporary tables in this directory, which
+            // would crash another server that shares it.
+            String temporary = "--tmpdir=" + this.directory;
             DatabaseProcess.run(DatabaseProcess.commandAs("mysql", "mariadb-install-db", "--no-defaults", data,
-                    "--skip-test-db", "--auth-root-authentication-method=normal"));
+                    temporary, "--skip-test-db", "--auth-root-authentication-method=normal"));
             this.server = new DatabaseProcess("KILL",
-                    DatabaseProcess.commandAs("mysql", "mariadbd", "--no-defaults", data, "--bind-address=127.0.0.1",
-                            "--port=" + this.port, "--socket=" + this.directory.resolve("socket"),
-                            "--innodb-flush-log-at-trx-commit=0"),
+                    DatabaseProcess.commandAs("mysql", "mariadbd", "--no-defaults", data, temporary,
+                            "--bind-address=127.0.0.1", "--port=" + this.port,
+                            "--socket=" + this.directory.resolve("socket"), "--innodb-flush-log-at-trx-commit=0"),
                     this.directory.resolve("log"));
         }
         catch (IOException ex) {
@@ -71,7 +76,7 @@ public final class MariaDbServer implements AutoCloseable {
     @Override
     public void close() {
         try {
-            this.server.kill();
+            this.server.stop();
             FileSystemUtils.deleteRecursively(this.directory);
         }
         catch (IOException ex) {

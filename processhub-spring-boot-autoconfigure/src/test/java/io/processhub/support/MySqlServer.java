@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.test.FreePorts;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -44,7 +45,7 @@ public final class MySqlServer implements AutoCloseable {
     private MySqlServer() {
         try {
             this.directory = Files.createTempDirectory("processhub-mysql");
-            this.port = DatabaseProcess.freePort();
+            this.port = FreePorts.first(1);
             DatabaseProcess.run(command("--initialize-insecure"));
         }
         catch (IOException ex) {
@@ -75,10 +76,12 @@ public final class MySqlServer implements AutoCloseable {
     }
 
     private List<String> command(String... arguments) {
-        return Stream.concat(Stream.of(PROGRAM.toString(), "--no-defaults", "--user=" + System.getProperty("user.name"),
-                "--datadir=" + this.directory.resolve("data"), "--skip-log-bin", "--performance-schema=off",
-                "--innodb-flush-log-at-trx-commit=2", "--innodb-flush-method=nosync", "--innodb-doublewrite=off",
-                "--innodb-redo-log-capacity=32M"), Stream.of(arguments))
+        return Stream.concat(
+                Stream.of(PROGRAM.toString(), "--no-defaults", "--user=" + System.getProperty("user.name"),
+                        "--datadir=" + this.directory.resolve("data"), "--tmpdir=" + this.directory, "--skip-log-bin",
+                        "--performance-schema=off", "--innodb-flush-log-at-trx-commit=2",
+                        "--innodb-flush-method=nosync", "--innodb-doublewrite=off", "--innodb-redo-log-capacity=32M"),
+                Stream.of(arguments))
             .toList();
     }
 
@@ -101,7 +104,7 @@ public final class MySqlServer implements AutoCloseable {
     @Override
     public void close() {
         try {
-            this.server.kill();
+            this.server.stop();
             FileSystemUtils.deleteRecursively(this.directory);
         }
         catch (IOException ex) {

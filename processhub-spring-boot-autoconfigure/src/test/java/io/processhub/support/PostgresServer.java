@@ -8,6 +8,7 @@ import java.util.List;
 
 import javax.sql.DataSource;
 
+import io.processhub.test.FreePorts;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -44,7 +45,7 @@ public final class PostgresServer implements AutoCloseable {
     private PostgresServer(@Nullable PostgresServer primary) {
         try {
             this.directory = Files.createTempDirectory("processhub-postgres");
-            this.port = DatabaseProcess.freePort();
+            this.port = FreePorts.first(1);
             DatabaseProcess.chown(this.directory, "postgres");
             DatabaseProcess
                 .run((primary != null) ? primary.client("pg_basebackup", "-D", data(), "-R", "-c", "fast", "--no-sync")
@@ -164,7 +165,7 @@ public final class PostgresServer implements AutoCloseable {
     @Override
     public void close() {
         try {
-            kill();
+            this.server.stop();
             FileSystemUtils.deleteRecursively(this.directory);
         }
         catch (IOException ex) {

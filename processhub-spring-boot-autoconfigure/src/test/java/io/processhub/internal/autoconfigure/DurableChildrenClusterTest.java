@@ -21,6 +21,7 @@ import io.processhub.support.LongRun;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TrackedChild;
+import io.processhub.test.FreePorts;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -111,7 +112,7 @@ class DurableChildrenClusterTest {
     @Tag("extended")
     void databaseOutageRejectsStartsAndStopsButChildrenKeepRunning(@TempDir Path directory, CapturedOutput output)
             throws SQLException {
-        Server server = server(directory, 0);
+        Server server = server(directory, FreePorts.first(1));
         int port = server.getPort();
         ConfigurableApplicationContext member = this.applications.start(Application.class,
                 withTwoChildren("test.database=jdbc:h2:tcp://127.0.0.1:" + port + "/./children",

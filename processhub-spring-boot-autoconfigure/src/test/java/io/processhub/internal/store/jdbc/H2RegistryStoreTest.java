@@ -13,6 +13,7 @@ import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
+import io.processhub.test.FreePorts;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.h2.tools.Server;
@@ -80,7 +81,7 @@ class H2RegistryStoreTest {
 
         @BeforeEach
         void start() throws SQLException {
-            startServer(0);
+            startServer(FreePorts.first(1));
             JdbcDataSource database = new JdbcDataSource();
             database.setUrl("jdbc:h2:tcp://127.0.0.1:" + this.port + "/./children");
             TABLES.create(database);
