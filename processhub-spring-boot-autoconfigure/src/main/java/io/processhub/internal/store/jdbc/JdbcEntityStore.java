@@ -266,11 +266,19 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         return session.update(sql.add(where(row.key(), row.expected())));
     }
 
-    /** The derived table supplies NOWAIT, which an update does not have. */
+    /**
+     * The derived table supplies NOWAIT, which an update does not have. MySQL must read
+     * it first, so it is joined. MariaDB applies NOWAIT to the whole statement, and would
+     * create a temporary table on disk for a join.
+     */
     private Sql replaceInMySql(Dialect dialect, List<Replace> rows) {
         String byKey = dialect.byPrimaryKey(this.table);
-        return new Sql("update (select count(*) from " + byKey).add(where(keys(rows)))
-            .add(" for update nowait) unlocked straight_join " + byKey)
+        Sql unlocked = new Sql("(select count(*) as n from " + byKey).add(where(keys(rows)))
+            .add(" for update nowait) unlocked");
+        boolean joined = dialect == Dialect.MYSQL;
+        Sql update = joined ? new Sql("update ").add(unlocked).add(" straight_join ") : new Sql("update ");
+        update.add(byKey)
+
             .add(" set epoch = ")
             .add(perRow(rows, Entry::epoch))
             .add(", version = ")
@@ -281,6 +289,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             .add(perRow(rows, JdbcEntityStore::alarm))
             .add(writtenAt(rows))
             .add(whereExpected(rows, Replace::expected));
+        return joined ? update : update.add(" and (select n from ").add(unlocked).add(") > 0");
     }
 
     private static Sql perRow(List<Replace> rows, Function<Entry, Object> value) {

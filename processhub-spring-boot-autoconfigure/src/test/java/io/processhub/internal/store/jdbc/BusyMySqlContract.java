@@ -24,7 +24,7 @@ abstract class BusyMySqlContract extends BusyDatabaseContract {
     private static final List<String> IDS = List.of("aB3x", "Ab3X", "aB3x ", "äB3x");
 
     /** Run the scripts as {@code spring.sql.init} does, which strips comments. */
-    private void runScripts() {
+    void runScripts() {
         for (String script : List.of("schema", "entity", "arbiter")) {
             new ResourceDatabasePopulator(new ClassPathResource("io/processhub/durability/" + script + "-mysql.sql"))
                 .execute(database());

@@ -1,12 +1,18 @@
 package io.processhub.internal.store.jdbc;
 
+import java.util.Map;
+
 import javax.sql.DataSource;
 
 import io.processhub.support.MariaDbServer;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Runs the registry, state, entity and arbiter contracts on MariaDB, with both the
@@ -128,6 +134,19 @@ class MariaDbTest {
 
     @Nested
     class Busy extends BusyMySqlContract {
+
+        @Test
+        void writeOfAnEntityCreatesNoTemporaryTableOnDisk() {
+            runScripts();
+            String status = "show global status like 'Created_tmp_disk_tables'";
+            write("entity", database(), "a", 1, TestApplications.LONG);
+            Map<String, Object> before = jdbc().queryForMap(status);
+
+            write("entity", database(), "a", 2, TestApplications.LONG);
+
+            assertThat(jdbc().queryForList("select epoch from PROCESSHUB_ENTITY", Long.class)).containsExactly(2L);
+            assertThat(jdbc().queryForMap(status)).isEqualTo(before);
+        }
 
         @Override
         String url() {
