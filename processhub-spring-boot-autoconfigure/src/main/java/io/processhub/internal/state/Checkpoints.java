@@ -222,8 +222,9 @@ public final class Checkpoints {
     }
 
     void written(ChildKey key) {
+                this.written.increment();
         this.writeListener.accept(key);
-        this.written.increment();
+
     }
 
     /**
