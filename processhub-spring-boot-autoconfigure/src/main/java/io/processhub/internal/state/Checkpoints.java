@@ -222,7 +222,7 @@ public final class Checkpoints {
     }
 
     void written(ChildKey key) {
-                this.written.increment();
+        this.written.increment();
         this.writeListener.accept(key);
 
     }
