@@ -7,6 +7,8 @@ import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 import java.time.Duration;
 
+import javax.sql.DataSource;
+
 import org.springframework.jdbc.datasource.init.DatabasePopulator;
 
 /**
@@ -20,8 +22,24 @@ public record H2ExclusiveScript(DatabasePopulator script) implements DatabasePop
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    /** The error code if another session has just obtained exclusive access. */
+    /** The error code if another session has exclusive access. */
     private static final int ALREADY_EXCLUSIVE = 90135;
+
+    /** Obtain a connection, retrying while H2 rejects it because a script is running. */
+    static Connection connect(DataSource database, Duration timeout) throws SQLException, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            try {
+                return database.getConnection();
+            }
+            catch (SQLException ex) {
+                if (ex.getErrorCode() != ALREADY_EXCLUSIVE || System.nanoTime() - deadline > 0) {
+                    throw ex;
+                }
+            }
+            Thread.sleep(PAUSE);
+        }
+    }
 
     @Override
     public void populate(Connection connection) throws SQLException {

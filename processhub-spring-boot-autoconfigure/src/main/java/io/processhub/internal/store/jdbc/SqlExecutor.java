@@ -194,9 +194,10 @@ public final class SqlExecutor {
         this.outage = new Outage(reason, System.nanoTime() + duration.toNanos());
     }
 
-    private Connection connect() throws SQLException {
+    private Connection connect() throws SQLException, InterruptedException {
         try {
-            return this.database.getConnection();
+            // Leave time for the work, or for reporting the cause.
+            return H2ExclusiveScript.connect(this.database, this.limit.dividedBy(2));
         }
         catch (SQLException ex) {
             SQLException failure = new SQLException("no connection from " + poolName() + ": " + describe(ex));
@@ -245,7 +246,7 @@ public final class SqlExecutor {
             }
         }
 
-        private <T> T run(Work<T> work) throws SQLException {
+        private <T> T run(Work<T> work) throws SQLException, InterruptedException {
             Connection borrowed = connect();
             try {
                 attach(borrowed);

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -69,6 +70,29 @@ class SqlExecutorTest {
         new SqlExecutor(database, Duration.ofSeconds(30))
             .inTransaction((session) -> session.update(new Sql("create table t (id int)")));
         assertThat(invoked).contains("commit").doesNotContain("getTransactionIsolation");
+    }
+
+    @Test
+    void newConnectionWaitsWhileAnotherMemberMigratesH2() throws SQLException {
+        DataSource h2 = H2Databases.inMemory();
+        try (Connection migrating = h2.getConnection(); Statement statement = migrating.createStatement()) {
+            statement.execute("set exclusive 1");
+            DataSource database = new DelegatingDataSource(h2) {
+
+                @Override
+                public Connection getConnection() throws SQLException {
+                    try {
+                        return super.getConnection();
+                    }
+                    finally {
+                        statement.execute("set exclusive 0");
+                    }
+                }
+
+            };
+            assertThat(new SqlExecutor(database, Duration.ofSeconds(30)).execute(SqlSession::dialect))
+                .isEqualTo(Dialect.H2);
+        }
     }
 
     @Test
