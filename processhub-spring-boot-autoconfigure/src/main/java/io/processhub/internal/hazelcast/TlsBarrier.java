@@ -101,13 +101,11 @@ public final class TlsBarrier {
 
     private void block(String reason) {
         if (!reason.equals(this.tls.startBlockedBy())) {
-
             log.error(
                     "This member runs no children and is not ready, because {}. It would otherwise form a separate"
                             + " cluster. It starts as soon as the cause is removed; see processhub.cluster.ssl.",
                     reason);
             this.tls.setStartBlockedBy(reason);
-
         }
     }
 

@@ -224,7 +224,6 @@ public final class Checkpoints {
     void written(ChildKey key) {
         this.written.increment();
         this.writeListener.accept(key);
-
     }
 
     /**

@@ -278,7 +278,6 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         boolean joined = dialect == Dialect.MYSQL;
         Sql update = joined ? new Sql("update ").add(unlocked).add(" straight_join ") : new Sql("update ");
         update.add(byKey)
-
             .add(" set epoch = ")
             .add(perRow(rows, Entry::epoch))
             .add(", version = ")
