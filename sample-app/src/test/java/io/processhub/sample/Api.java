@@ -49,6 +49,10 @@ record Api(String base) {
         return send(request(path).GET());
     }
 
+    Response get(String path, Duration timeout) {
+        return send(request(path).timeout(timeout).GET());
+    }
+
     Response delete(String path) {
         return send(request(path).DELETE());
     }
@@ -65,6 +69,10 @@ record Api(String base) {
         return send(request("/monitors/import").timeout(timeout)
             .header("Content-Type", "text/csv")
             .POST(BodyPublishers.ofString(body)));
+    }
+
+    Response post(String path, Duration timeout) {
+        return send(request(path).timeout(timeout).POST(BodyPublishers.noBody()));
     }
 
     Response post(String path, String type, String body) {

@@ -1,19 +1,12 @@
 package io.processhub.sample;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,17 +23,14 @@ import java.util.stream.Stream;
 import io.processhub.deployed.DeployedInstance;
 import tools.jackson.databind.JsonNode;
 
-import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
-
 import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A container platform: identically configured instances, each in a new network
- * namespace, with PostgreSQL and a load balancer under load.
+ * Identically configured instances of the sample, with monitors and a load balancer under
+ * load.
  */
-final class Deployment implements AutoCloseable {
+final class Deployment extends Platform {
 
     static final String MEMO = "confidential";
 
@@ -50,22 +40,12 @@ final class Deployment implements AutoCloseable {
         .mapToObj((i) -> "site-" + i)
         .collect(Collectors.toSet());
 
-    final Net net;
-
-    final SteppingPostgres postgres;
-
-    final JdbcTemplate jdbc;
-
     /** The requests of the load that have failed. */
     final Queue<String> failures = new ConcurrentLinkedQueue<>();
-
-    private final String name;
 
     private final Target target;
 
     private final long begin = System.nanoTime();
-
-    private final List<Instance> instances = new ArrayList<>();
 
     private final List<Instance> balanced = new CopyOnWriteArrayList<>();
 
@@ -77,38 +57,8 @@ final class Deployment implements AutoCloseable {
 
     private final ScheduledExecutorService load = Executors.newScheduledThreadPool(3);
 
-    record Instance(int place, SampleJvm jvm, Api api) {
-
-        boolean isReady() {
-            assertThat(this.jvm.isAlive()).withFailMessage(this.jvm::ending).isTrue();
-            try {
-                return this.api.get("/actuator/health/readiness").status() == 200;
-            }
-            catch (UncheckedIOException ex) {
-                return false;
-            }
-        }
-
-        String health() {
-            return this.api.get("/actuator/health").text();
-        }
-
-    }
-
     Deployment(String name, int addresses) throws IOException {
-        this.name = name;
-        try {
-            this.net = new Net(addresses);
-        }
-        catch (IOException ex) {
-            throw Prerequisites.missing("requires root, iproute2 and nftables: " + ex.getMessage());
-        }
-        Shell.run(this.net.members()
-            .mapToObj((place) -> "ip -n " + this.net.namespace(place) + " route add default dev eth0")
-            .toList());
-        this.postgres = SteppingPostgres.startOrSkip(this.net.here().getHostAddress());
-        this.jdbc = new JdbcTemplate(new DriverManagerDataSource(this.postgres.url()));
-        this.jdbc.execute("create table ledger (account text, position int, memo text)");
+        super(name, addresses);
         this.target = new Target(this.net.here());
         for (int i = 0; i < 3; i++) {
             var _ = this.load.scheduleWithFixedDelay(this::request, 0, 100, TimeUnit.MILLISECONDS);
@@ -118,22 +68,13 @@ final class Deployment implements AutoCloseable {
     /** Start a process. Options replace the common ones of the same name. */
     Instance launch(String role, String... options) throws IOException {
         int place = this.instances.size() + 1;
-        Map<String, String> properties = new LinkedHashMap<>();
-        Stream
-            .concat(Stream.of("spring.datasource.url=jdbc:postgresql://127.0.0.1/postgres?user=test",
-                    "processhub.preset=database", "processhub.cluster.ssl.key-rotation=5s",
-                    "spring.cloud.inetutils.timeout-seconds=0", "server.address=0.0.0.0", "server.port=8080",
-                    "sample.demo=false", "management.endpoint.health.show-details=always"), Stream.of(options))
-            .forEach((option) -> properties.put(option.substring(0, option.indexOf('=')), "--" + option));
         List<String> arguments = new ArrayList<>(
                 List.of(role, this.net.here().getHostAddress(), String.valueOf(this.postgres.port())));
-        arguments.addAll(properties.values());
-        // Linux divides CPU time among sessions, as it does among containers.
-        List<String> launcher = Stream.concat(Stream.of("setsid"), this.net.launcher(place).stream()).toList();
-        this.instances.add(new Instance(place,
-                SampleJvm.startBy(launcher, this.name + "-" + place, DeployedInstance.class, arguments),
-                new Api("http://" + this.net.controlAddress(place) + ":8080")));
-        return this.instances.getLast();
+        arguments.addAll(arguments(
+                Stream.concat(Stream.of("spring.datasource.url=jdbc:postgresql://127.0.0.1/postgres?user=test",
+                        "processhub.cluster.ssl.key-rotation=5s"), Stream.of(options))));
+        return register(place,
+                SampleJvm.startBy(launcher(place), this.name + "-" + place, DeployedInstance.class, arguments));
     }
 
     /** Start instances at once, and send requests to each as soon as it is ready. */
@@ -247,32 +188,11 @@ final class Deployment implements AutoCloseable {
         return Verdict.of(this.target.calls(), MONITORS, INTERVAL, new Verdict.Span(since, System.nanoTime()));
     }
 
-    /** Return the packets that cross the members' bridge during an action. */
-    String capture(Callable<?> action) throws Exception {
-        Path file = Path.of("target", "members", this.name + ".pcap");
-        Process tcpdump = new ProcessBuilder("ip", "netns", "exec", this.net.namespace(0), "tcpdump", "-i", "br0",
-                "--immediate-mode", "-U", "-w", "-")
-            .redirectOutput(file.toFile())
-            .start();
-        try {
-            Prerequisites.require(String.valueOf(tcpdump.errorReader().readLine()).contains("listening"),
-                    "requires tcpdump");
-            action.call();
-        }
-        finally {
-            tcpdump.destroy();
-            tcpdump.waitFor();
-        }
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
-    }
-
     @Override
     public void close() throws IOException {
         this.load.shutdownNow();
-        this.instances.forEach((instance) -> instance.jvm().close());
+        super.close();
         this.target.close();
-        this.postgres.close();
-        this.net.close();
     }
 
 }

@@ -70,6 +70,20 @@ final class Links {
             .collect(Collectors.joining("\n")));
     }
 
+    /**
+     * Drop the packets that the given members send to a database, and let those of the
+     * other members pass. Any other fault, and {@link #heal}, ends this one.
+     */
+    void hideDatabase(int port, Collection<Integer> members) throws IOException {
+        Shell.run(this.net.members()
+            .mapToObj((member) -> List.of("ip netns exec " + this.net.namespace(member) + " nft -f - <<END",
+                    "table inet database {}", "flush table inet database", "table inet database {", "chain output {",
+                    "type filter hook output priority 0;",
+                    members.contains(member) ? "tcp dport " + port + " drop" : "", "}", "}", "END"))
+            .flatMap(List::stream)
+            .toList());
+    }
+
     /** Drop the given percentage of packets at random. */
     void lose(int percent) throws IOException {
         rules((member) -> "numgen random mod 100 < " + percent + " counter drop");

@@ -74,9 +74,12 @@ final class Net implements AutoCloseable {
         return this.name + "-" + member;
     }
 
-    /** Return the command prefix that runs a program in a member's namespace. */
+    /**
+     * Return the command prefix that runs a program in a member's namespace. {@code ip
+     * netns exec} would remount {@code /sys}, which hides a CPU limit from the JVM.
+     */
     List<String> launcher(int member) {
-        return List.of("ip", "netns", "exec", namespace(member));
+        return List.of("nsenter", "--net=/var/run/netns/" + namespace(member));
     }
 
     /** Return the address at which other members reach the member. */
@@ -92,6 +95,13 @@ final class Net implements AutoCloseable {
     /** Return the address at which members reach this JVM. */
     InetAddress here() throws IOException {
         return InetAddress.getByName(this.control + "254");
+    }
+
+    /** Return the number of packets that a member has sent to the other members. */
+    long sentPackets(int member) throws IOException {
+        return Long.parseLong(Shell
+            .run(List.of("ip netns exec " + namespace(member) + " cat /sys/class/net/eth0/statistics/tx_packets"))
+            .strip());
     }
 
     IntStream members() {

@@ -15,6 +15,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A cluster of member JVMs, with a name and ports that no other test uses. */
 final class SampleCluster implements AutoCloseable {
 
+    /** The heartbeat timeout on which the limits of the quorum tests are based. */
+    static final String HEARTBEAT_TIMEOUT = "--processhub.cluster.heartbeat-timeout=5s";
+
+    /** The lease duration on which the limits of the quorum tests are based. */
+    static final String LEASE_DURATION = "--processhub.lease-duration=1s";
+
     private static final int PORTS = 10;
 
     private final int port = FreePorts.first(PORTS);
@@ -22,6 +28,8 @@ final class SampleCluster implements AutoCloseable {
     private final String name;
 
     private final List<String> options;
+
+    private final Starter starter;
 
     private final List<SampleJvm> jvms = new ArrayList<>();
 
@@ -37,11 +45,23 @@ final class SampleCluster implements AutoCloseable {
     record Node(SampleJvm jvm, String id, Api api) {
     }
 
+    /** Starts the JVM of a member. */
+    interface Starter {
+
+        SampleJvm start(String name, List<String> arguments) throws IOException;
+
+    }
+
     /**
      * Create a cluster without starting any members.
      * @param options the arguments for every member
      */
     SampleCluster(String name, String... options) {
+        this(name, SampleJvm::start, options);
+    }
+
+    SampleCluster(String name, Starter starter, String... options) {
+        this.starter = starter;
         this.name = name + "-" + this.port;
         this.options = List.of(options);
     }
@@ -59,7 +79,7 @@ final class SampleCluster implements AutoCloseable {
     private List<Node> start(int count, int httpPort) throws IOException {
         int before = this.jvms.size();
         for (int i = 0; i < count; i++) {
-            this.jvms.add(SampleJvm.start(this.name + "-" + this.jvms.size(), arguments(httpPort)));
+            this.jvms.add(this.starter.start(this.name + "-" + this.jvms.size(), arguments(httpPort)));
         }
         List<Node> started = this.jvms.stream().skip(before).map(SampleCluster::node).toList();
         this.all.addAll(started);
@@ -81,7 +101,10 @@ final class SampleCluster implements AutoCloseable {
 
     /** Wait until the JVM is listening and return its member. */
     static Node node(SampleJvm jvm) {
-        Api api = jvm.api();
+        return node(jvm, jvm.api());
+    }
+
+    static Node node(SampleJvm jvm, Api api) {
         String id = api.get("/cluster")
             .list("members")
             .filter((member) -> member.path("self").asBoolean())

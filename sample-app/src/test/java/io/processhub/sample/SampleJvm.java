@@ -11,12 +11,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A member in a separate JVM, which exits with the test even if the test's JVM dies. */
 final class SampleJvm implements AutoCloseable {
+
+    /** The class path of the tests, which contains the current library. */
+    static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    private static final String JAVA = Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
     private static final Pattern ADDRESS = Pattern.compile("Uptime monitor is listening on (\\S+)");
 
@@ -59,6 +65,16 @@ final class SampleJvm implements AutoCloseable {
         return start(launcher, name, program, arguments);
     }
 
+    /**
+     * Start a main class of the tests as in production: with C2, the default garbage
+     * collector and no AOT cache. The heap is that of a container with 1 GiB.
+     */
+    static SampleJvm startUntuned(List<String> launcher, String name, String classPath, Class<?> main,
+            List<String> arguments) throws IOException {
+        return run(name, Stream.of(launcher,
+                List.of(JAVA, "-Xmx768m", "-XX:+ExitOnOutOfMemoryError", "-cp", classPath, main.getName()), arguments));
+    }
+
     private static List<String> program(String... options) {
         List<String> program = new ArrayList<>(List.of(options));
         program.addAll(AotCache.options());
@@ -73,20 +89,21 @@ final class SampleJvm implements AutoCloseable {
 
     private static SampleJvm start(List<String> launcher, String name, List<String> program, List<String> arguments)
             throws IOException {
+        return run(name, Stream.of(launcher, java(), program, arguments));
+    }
+
+    private static SampleJvm run(String name, Stream<List<String>> parts) throws IOException {
         Path log = Path.of("target", "members", name + ".log");
         Files.createDirectories(log.getParent());
-        List<String> command = new ArrayList<>(launcher);
-        command.addAll(java());
-        command.addAll(program);
-        command.addAll(arguments);
+        List<String> command = parts.flatMap(List::stream).toList();
         return new SampleJvm(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start(),
                 log);
     }
 
     static List<String> java() {
-        return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m", "-Xms256m",
-                "-XX:MetaspaceSize=256m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages",
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
+        return List.of(JAVA, "-Xmx256m", "-Xms256m", "-XX:MetaspaceSize=256m", "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:+UseTransparentHugePages", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                "-XX:+ExitOnOutOfMemoryError");
     }
 
     /** Wait until the member is listening and return a client for its REST API. */

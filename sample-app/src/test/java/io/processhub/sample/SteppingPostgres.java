@@ -36,7 +36,7 @@ final class SteppingPostgres implements AutoCloseable {
             $as "$2" initdb -D data -o '-U test -A trust --no-sync'
             echo 'host all all samenet trust' >> data/pg_hba.conf
             $as env LD_PRELOAD="$3" FAKETIME_TIMESTAMP_FILE="$1/offset" FAKETIME_NO_CACHE=1 DONT_FAKE_MONOTONIC=1 \\
-                "$2" start -D data -o "-h $5 -N 200 -p $4 -k $1 -F"
+                "$2" start -D data -o "-h $5 -N 400 -p $4 -k $1 -F"
             read -r end
             $as "$2" stop -D data -m immediate
             """;
@@ -46,6 +46,8 @@ final class SteppingPostgres implements AutoCloseable {
     private final int port = FreePorts.first(1);
 
     private final String host;
+
+    private final Path programs;
 
     private final Process process;
 
@@ -62,6 +64,7 @@ final class SteppingPostgres implements AutoCloseable {
 
     private SteppingPostgres(String control, String faketime, String host) throws IOException {
         this.host = host;
+        this.programs = Path.of(control).getParent();
         writeOffset(Duration.ZERO);
         Path log = Files.createDirectories(Path.of("target", "members")).resolve("postgres-" + this.port + ".log");
         this.process = new ProcessBuilder("sh", "-c", SERVER, "sh", this.directory.toString(), control, faketime,
@@ -70,6 +73,11 @@ final class SteppingPostgres implements AutoCloseable {
             .redirectOutput(log.toFile())
             .start();
         awaitOffset(Duration.ZERO);
+    }
+
+    /** Start a standby that must confirm every commit. Close it before this server. */
+    SynchronousStandby startStandby() throws IOException {
+        return new SynchronousStandby(this, this.directory, this.programs);
     }
 
     int port() {
