@@ -34,7 +34,7 @@ class ArbiterIT {
     private final SampleCluster cluster = new SampleCluster("arbiter",
             "--processhub.partition-tolerance.strategy=database",
             "--processhub.partition-tolerance.database.outage=10m", "--processhub.durability.initialize-schema=always",
-            "--sample.database=" + this.postgres.url());
+            "--sample.database=" + this.postgres.url(), SampleCluster.HEARTBEAT_TIMEOUT, SampleCluster.LEASE_DURATION);
 
     private Set<String> monitors = Set.of();
 

@@ -73,6 +73,10 @@ record Fault(String title, Script script, StateLoss stateLoss, Traits traits) {
                 this.traits.isSplit, this.traits.longestStop, this.traits.takeover));
     }
 
+    Fault harmlessIf(boolean condition) {
+        return condition ? harmless() : this;
+    }
+
     Fault split() {
         return new Fault(this.title, this.script, this.stateLoss, new Traits(this.traits.isBrief,
                 this.traits.isHarmless, true, this.traits.longestStop, this.traits.takeover));

@@ -74,7 +74,8 @@ final class FaultCluster implements AutoCloseable {
         this.links.heal();
         this.target = new Target(net.here());
         this.strategy = strategy;
-        this.database = strategy.equals(FaultSuite.DATABASE) ? new FaultDatabase(net) : null;
+        this.database = (usesPreset() || strategy.equals(FaultSuite.DATABASE)) ? new FaultDatabase(net, usesPreset())
+                : null;
         this.configuration = Path.of("target", "faults-" + strategy + ".yml").toAbsolutePath();
         Files.writeString(this.configuration, this.monitors.stream()
             .sorted()
@@ -98,12 +99,14 @@ final class FaultCluster implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of("--spring.application.name=faults", "--sample.demo=false",
                 "--spring.config.additional-location=file:" + this.configuration, "--sample.timeout=1s",
                 "--server.address=" + this.net.controlAddress(place), "--server.port=8080",
-                "--processhub.cluster.bind-address=" + Net.address(place), "--processhub.cluster.port=" + PORT,
-                "--processhub.cluster.join.mode=tcp",
-                "--processhub.cluster.join.members=" + this.net.members()
-                    .mapToObj((member) -> Net.address(member) + ":" + PORT)
-                    .collect(Collectors.joining(",")),
-                "--processhub.partition-tolerance.strategy=" + this.strategy));
+                "--processhub.cluster.bind-address=" + Net.address(place), "--processhub.cluster.port=" + PORT));
+        if (!usesPreset()) {
+            arguments.addAll(List.of("--processhub.cluster.join.mode=tcp",
+                    "--processhub.cluster.join.members=" + this.net.members()
+                        .mapToObj((member) -> Net.address(member) + ":" + PORT)
+                        .collect(Collectors.joining(",")),
+                    "--processhub.partition-tolerance.strategy=" + this.strategy, SampleCluster.HEARTBEAT_TIMEOUT));
+        }
         arguments.addAll(this.options);
         arguments.addAll(FaultSuite.options(this.strategy));
         if (this.database != null) {
@@ -115,6 +118,10 @@ final class FaultCluster implements AutoCloseable {
     /** Block or restore the members' access to the database. */
     void hideDatabase(boolean hidden) throws IOException {
         Objects.requireNonNull(this.database).hide(hidden);
+    }
+
+    boolean usesPreset() {
+        return this.strategy.equals(FaultSuite.PRESET);
     }
 
     boolean needsQuorum() {

@@ -1,6 +1,7 @@
 package io.processhub.sample;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -13,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The arbiter database. Members reach it over the control network, which only
- * {@link #hide} affects. Uses H2 in this JVM unless another database is specified, as in
- * {@code
+ * {@link #hide} affects. Uses H2 in this JVM, or PostgreSQL for the preset, unless
+ * another database is specified, as in {@code
  * -Dfaults.database=jdbc:postgresql://HOST:5432/postgres}. The placeholder {@code HOST}
  * is replaced with this machine's address.
  */
@@ -26,15 +27,25 @@ final class FaultDatabase implements AutoCloseable {
 
     private final @Nullable Server server;
 
+    private final @Nullable SteppingPostgres postgres;
+
+    private final boolean preset;
+
     private final String url;
 
-    FaultDatabase(Net net) throws IOException {
+    FaultDatabase(Net net, boolean preset) throws IOException {
         this.net = net;
+        this.preset = preset;
         String host = net.here().getHostAddress();
         String given = System.getProperty("faults.database", "");
-        this.server = given.isEmpty() ? start(Files.createTempDirectory("faults-database")) : null;
-        this.url = (this.server == null) ? given.replace("HOST", host)
-                : "jdbc:h2:tcp://" + host + ":" + this.server.getPort() + "/./faults";
+        this.postgres = (given.isEmpty() && preset) ? SteppingPostgres.startOrSkip(host) : null;
+        this.server = (given.isEmpty() && !preset) ? start(Files.createTempDirectory("faults-database")) : null;
+        if (this.server != null) {
+            this.url = "jdbc:h2:tcp://" + host + ":" + this.server.getPort() + "/./faults";
+        }
+        else {
+            this.url = (this.postgres != null) ? this.postgres.url() : given.replace("HOST", host);
+        }
     }
 
     private static Server start(Path directory) throws IOException {
@@ -49,25 +60,31 @@ final class FaultDatabase implements AutoCloseable {
     }
 
     List<String> options() {
-        return List.of("--sample.database=" + this.url, "--processhub.durability.initialize-schema=always");
+        return List.of((this.preset ? "--spring.datasource.url=" : "--sample.database=") + this.url,
+                "--processhub.durability.initialize-schema=always");
     }
 
     /** Start or stop dropping the packets that members send to the database. */
     void hide(boolean hidden) throws IOException {
         Matcher port = PORT.matcher(this.url);
-        String rule = (hidden && port.find()) ? "tcp dport " + port.group(1) + " drop" : "";
-        Shell.run(this.net.members()
-            .mapToObj((member) -> List.of("ip netns exec " + this.net.namespace(member) + " nft -f - <<END",
-                    "table inet database {}", "flush table inet database", "table inet database {", "chain output {",
-                    "type filter hook output priority 0;", rule, "}", "}", "END"))
-            .flatMap(List::stream)
-            .toList());
+        if (port.find()) {
+            new Links(this.net).hideDatabase(Integer.parseInt(port.group(1)),
+                    hidden ? this.net.members().boxed().toList() : List.of());
+        }
     }
 
     @Override
     public void close() {
         if (this.server != null) {
             this.server.stop();
+        }
+        if (this.postgres != null) {
+            try {
+                this.postgres.close();
+            }
+            catch (IOException ex) {
+                throw new UncheckedIOException(ex);
+            }
         }
     }
 

@@ -120,11 +120,16 @@ final class FaultScripts {
 
     /** Partition a cluster of two until one member runs every monitor. */
     static Script part(BlockMode refusal) {
+        return part(refusal, List.of(List.of(0), List.of(1)));
+    }
+
+    /** Partition the cluster until any one group runs every monitor. */
+    static Script part(BlockMode refusal, List<List<Integer>> groups) {
         return (trial) -> {
-            trial.split(refusal, List.of(List.of(0), List.of(1)));
-            int winner = trial.awaitWinner(ALL);
-            trial.noteSilence(except(List.of(winner)));
-            trial.assertRejected(except(List.of(winner)));
+            trial.split(refusal, groups);
+            List<Integer> losers = except(trial.awaitWinner(groups));
+            trial.noteSilence(losers);
+            trial.assertRejected(losers);
             trial.heal();
         };
     }

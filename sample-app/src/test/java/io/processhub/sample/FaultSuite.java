@@ -38,6 +38,12 @@ final class FaultSuite {
 
     static final String DATABASE = "database";
 
+    /** Selects {@code processhub.preset=database} with its default timeouts. */
+    static final String PRESET = "preset";
+
+    /** The preset's takeover limit for a silent member. */
+    static final Duration PRESET_TAKEOVER = Duration.ofSeconds(15);
+
     /**
      * Takeover limit after a kill. Closed connections are detected before the heartbeat
      * timeout.
@@ -53,18 +59,37 @@ final class FaultSuite {
         return switch (strategy) {
             // Use the defaults, because a handover or merge can hide a lost state.
             case DIVERGENCE -> List.of("--processhub.migration.strategy=cold-swap", "--sample.merge-results=false");
+            case PRESET -> List.of("--processhub.preset=database");
             case DATABASE -> List.of("--processhub.lease-duration=1s");
             case "static-quorum" -> List.of(prefix + ".quorum-size=3", "--processhub.lease-duration=1s");
             case "majority-quorum" -> List.of(prefix + ".initial-cluster-size=5", "--processhub.lease-duration=1s");
             case "dynamic-quorum" -> List.of(prefix + ".quorum-size=60", "--processhub.lease-duration=1s");
             default -> throw new IllegalArgumentException("faults.strategies: " + strategy
-                    + " (expected: divergence, database, static-quorum, dynamic-quorum or majority-quorum)");
+                    + " (expected: divergence, preset, database, static-quorum, dynamic-quorum or majority-quorum)");
         };
     }
 
     /** Return the scenarios of the short suite or of the full suite. */
-    static List<Fault> faults(boolean isBrief) {
-        return (FaultCluster.SIZE == 2) ? ofTwo() : ofFive(isBrief);
+    static List<Fault> faults(String strategy, boolean isBrief) {
+        boolean preset = strategy.equals(PRESET);
+        List<Fault> faults = (FaultCluster.SIZE == 2) ? ofTwo() : ofFive(isBrief, preset);
+        return preset
+                ? Stream.concat(faults.stream(), shortSilences().stream()).map(FaultSuite::withPresetLimit).toList()
+                : faults;
+    }
+
+    /** Return the scenarios that the preset must wait out. */
+    private static List<Fault> shortSilences() {
+        Duration time = Duration.ofSeconds(8);
+        List<List<Integer>> halves = List.of(ALL.subList(0, ALL.size() / 2), ALL.subList(ALL.size() / 2, ALL.size()));
+        return List.of(Fault.of("2 pauses of 8 s, one member at a time", pauses(2, time)).stopping(time).harmless(),
+                Fault.of("a partition for 8 s, dropping", disturb(time, (trial) -> trial.split(BlockMode.DROP, halves)))
+                    .harmless());
+    }
+
+    /** Allow the preset more time for a takeover, except after a kill. */
+    private static Fault withPresetLimit(Fault fault) {
+        return (fault.traits().takeover().compareTo(KILLED) > 0) ? fault.takenOverWithin(PRESET_TAKEOVER) : fault;
     }
 
     /**
@@ -82,8 +107,8 @@ final class FaultSuite {
                 Fault.of("no database for 60 s", hideDatabase(Duration.ofSeconds(60))).harmless());
     }
 
-    private static List<Fault> ofFive(boolean isBrief) {
-        return Stream.of(ends(), stops(isBrief), splits(), links())
+    private static List<Fault> ofFive(boolean isBrief, boolean preset) {
+        return Stream.of(ends(), stops(isBrief, preset), splits(preset), links(preset))
             .flatMap(List::stream)
             .filter((fault) -> fault.traits().isBrief() || !isBrief)
             .toList();
@@ -109,7 +134,7 @@ final class FaultSuite {
         return Fault.of("SIGSTOP of one for " + time.toSeconds() + " s", freeze(2, time)).stopping(time).brief();
     }
 
-    private static List<Fault> stops(boolean isBrief) {
+    private static List<Fault> stops(boolean isBrief, boolean preset) {
         int pauses = isBrief ? 3 : 20;
         return List.of(longPause(isBrief),
                 Fault.of("SIGSTOP of the oldest for 20 s", freeze(0, Duration.ofSeconds(20)))
@@ -122,10 +147,12 @@ final class FaultSuite {
                 Fault
                     .of("one starved for 15 s: paused 400 of every 500 ms",
                             starve(3, Duration.ofMillis(400), Duration.ofMillis(100), Duration.ofSeconds(15)))
-                    .stopping(Duration.ofSeconds(2)));
+                    .stopping(Duration.ofSeconds(2))
+                    .harmlessIf(preset));
     }
 
-    private static List<Fault> splits() {
+    private static List<Fault> splits(boolean preset) {
+        List<List<Integer>> thirds = List.of(List.of(0, 1), List.of(2, 3), List.of(4));
         List<Integer> four = List.of(0, 1, 2, 3);
         return List.of(
                 Fault
@@ -149,7 +176,7 @@ final class FaultSuite {
                 Fault.of("4|1, rejecting", split(BlockMode.REJECT, four, List.of(4))).split(),
                 Fault
                     .of("2|2|1, dropping",
-                            shatter(Duration.ofSeconds(10), List.of(List.of(0, 1), List.of(2, 3), List.of(4))))
+                            preset ? part(BlockMode.DROP, thirds) : shatter(Duration.ofSeconds(10), thirds))
                     .split(),
                 Fault.of("one reaches only the oldest for 40 s, dropping", strand(4, Duration.ofSeconds(40))),
                 Fault.of("inbound traffic of one blocked, dropping", deafen(BlockMode.DROP, 4)).split(),
@@ -158,14 +185,16 @@ final class FaultSuite {
                 Fault.of("outbound traffic of one blocked, rejecting", mute(BlockMode.REJECT, 4)).split());
     }
 
-    private static List<Fault> links() {
+    private static List<Fault> links(boolean preset) {
         Duration time = Duration.ofSeconds(15);
         return List.of(
                 Fault.of("a bridge for 15 s: two halves, the oldest sees both",
                         disturb(time, (trial) -> trial.split(BlockMode.DROP, List.of(List.of(1, 2), List.of(3, 4))))),
-                Fault.of("flapping 3|2: six times cut for 2 s and open for 1 s",
-                        flap(6, Duration.ofSeconds(2), Duration.ofSeconds(1),
-                                List.of(List.of(0, 1, 2), List.of(3, 4)))),
+                Fault
+                    .of("flapping 3|2: six times cut for 2 s and open for 1 s",
+                            flap(6, Duration.ofSeconds(2), Duration.ofSeconds(1),
+                                    List.of(List.of(0, 1, 2), List.of(3, 4))))
+                    .harmlessIf(preset),
                 Fault.of("20% packet loss for 15 s", disturb(time, (trial) -> trial.cluster.links.lose(20))),
                 Fault.of("slow links for 15 s: 200 ms, or 128 kbit/s where the kernel has no netem",
                         disturb(time, (trial) -> trial.cluster.links.slow())));

@@ -63,7 +63,7 @@ class FaultSuiteIT {
         Pattern only = Pattern.compile(System.getProperty("faults.only", ""));
         List<String> strategies = List.of(System.getProperty("faults.strategies", FaultSuite.DIVERGENCE).split(","));
         Map<String, List<Fault>> faults = new LinkedHashMap<>();
-        strategies.forEach((strategy) -> faults.put(strategy, FaultSuite.faults(isBrief)));
+        strategies.forEach((strategy) -> faults.put(strategy, FaultSuite.faults(strategy, isBrief)));
         if (isBrief && FaultCluster.SIZE > 2) {
             faults.putIfAbsent(FaultSuite.DIVERGENCE, List.of(FaultSuite.longPause(true)));
         }
@@ -89,7 +89,10 @@ class FaultSuiteIT {
             assertOverlapsAreDetected(softly, report);
         }
         else {
-            assertOneAtATime(softly, report);
+            // With the preset, a member that reaches the database may act until it is
+            // evicted.
+            assertOneAtATime(softly, report, strategy.equals(FaultSuite.PRESET) ? FaultSuite.PRESET_TAKEOVER
+                    : LEASE.multipliedBy(12).dividedBy(10));
         }
         boolean passed = softly.errorsCollected().isEmpty();
         write((passed ? "| passed " : "| FAILED ") + report.row(), StandardOpenOption.APPEND);
@@ -135,14 +138,12 @@ class FaultSuiteIT {
         }
     }
 
-    private static void assertOneAtATime(SoftAssertions softly, FaultReport report) {
+    private static void assertOneAtATime(SoftAssertions softly, FaultReport report, Duration silentAfter) {
         softly.assertThat(report.verdict().overlaps()).as("overlaps").isEmpty();
         softly.assertThat(Duration.ofMillis(report.verdict().late()))
             .as("in flight")
             .isLessThan(report.fault().inFlight());
-        softly.assertThat(Duration.ofNanos(report.silent()))
-            .as("silent after")
-            .isLessThanOrEqualTo(LEASE.multipliedBy(12).dividedBy(10));
+        softly.assertThat(Duration.ofNanos(report.silent())).as("silent after").isLessThanOrEqualTo(silentAfter);
         // When many monitors start at once, most delay their first call by up to one
         // interval.
         softly.assertThat(Duration.ofNanos(report.takenOver()))

@@ -34,13 +34,14 @@ class QuorumIT {
     private static final String PREFIX = "--processhub.partition-tolerance.";
 
     private static final String[] MAJORITY = { PREFIX + "strategy=majority-quorum",
-            PREFIX + "majority-quorum.initial-cluster-size=3" };
+            PREFIX + "majority-quorum.initial-cluster-size=3", SampleCluster.HEARTBEAT_TIMEOUT,
+            SampleCluster.LEASE_DURATION };
 
-    private static final String[] STATIC = { PREFIX + "strategy=static-quorum",
-            PREFIX + "static-quorum.quorum-size=2" };
+    private static final String[] STATIC = { PREFIX + "strategy=static-quorum", PREFIX + "static-quorum.quorum-size=2",
+            SampleCluster.HEARTBEAT_TIMEOUT, SampleCluster.LEASE_DURATION };
 
     private static final String[] DYNAMIC = { PREFIX + "strategy=dynamic-quorum",
-            PREFIX + "dynamic-quorum.quorum-size=60" };
+            PREFIX + "dynamic-quorum.quorum-size=60", SampleCluster.HEARTBEAT_TIMEOUT, SampleCluster.LEASE_DURATION };
 
     static final Duration INTERVAL = Duration.ofMillis(200);
 

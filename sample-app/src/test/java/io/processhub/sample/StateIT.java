@@ -76,7 +76,8 @@ class StateIT {
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("frozen", "--sample.checkpoint-interval=100ms",
                         "--processhub.partition-tolerance.strategy=majority-quorum",
-                        "--processhub.partition-tolerance.majority-quorum.initial-cluster-size=3")) {
+                        "--processhub.partition-tolerance.majority-quorum.initial-cluster-size=3",
+                        SampleCluster.HEARTBEAT_TIMEOUT, SampleCluster.LEASE_DURATION)) {
             List<Node> nodes = cluster.start(3);
             startMonitors(nodes.getFirst(), target, MONITORS, INTERVAL.multipliedBy(2));
             knownAfterCalls(target, nodes.getFirst());

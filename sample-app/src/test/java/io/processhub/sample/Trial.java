@@ -138,16 +138,16 @@ final class Trial {
         }
     }
 
-    /** Wait until one of the given members runs every monitor, and return its age. */
-    int awaitWinner(List<Integer> ages) {
-        await(Duration.ofSeconds(30)).until(() -> ages.stream().anyMatch(this::callsAll));
-        int winner = ages.stream().filter(this::callsAll).findFirst().orElseThrow();
-        awaitTakeover(List.of(winner));
+    /** Wait until one of the given groups runs every monitor, and return it. */
+    List<Integer> awaitWinner(List<List<Integer>> groups) {
+        await(Duration.ofSeconds(30)).until(() -> groups.stream().anyMatch(this::callsAll));
+        List<Integer> winner = groups.stream().filter(this::callsAll).findFirst().orElseThrow();
+        awaitTakeover(winner);
         return winner;
     }
 
-    private boolean callsAll(int age) {
-        return called(this.cluster.ids(places(List.of(age)))).equals(this.cluster.monitors);
+    private boolean callsAll(List<Integer> ages) {
+        return called(this.cluster.ids(places(ages))).equals(this.cluster.monitors);
     }
 
     /**
@@ -203,7 +203,11 @@ final class Trial {
     void assertRejected(List<Integer> ages) {
         if (this.cluster.needsQuorum()) {
             String monitor = this.cluster.monitors.iterator().next();
-            places(ages).forEach((place) -> await(NoQuorumAssertions.AT_MOST)
+            // With the preset, requests wait until the member learns of its eviction.
+            Duration eviction = this.cluster.usesPreset()
+                    ? FaultSuite.PRESET_TAKEOVER.minusNanos(System.nanoTime() - this.faultStart) : Duration.ZERO;
+            Duration timeout = NoQuorumAssertions.AT_MOST.plus(eviction.isPositive() ? eviction : Duration.ZERO);
+            places(ages).forEach((place) -> await(timeout)
                 .until(() -> this.cluster.node(place).api().get("/actuator/health").status() == 503));
             places(ages).forEach((place) -> NoQuorumAssertions.assertAllOf(this.cluster.node(place).api(), monitor));
         }
