@@ -188,6 +188,11 @@
                     <exclude>**/FaultSuiteIT.java</exclude>
                     <exclude>**/IncidentIT.java</exclude>
                     <exclude>**/DeploymentIT.java</exclude>
+                    <exclude>**/DurableIT.java</exclude>
+                    <exclude>**/SlowMembersIT.java</exclude>
+                    <exclude>**/RollingUpgradeIT.java</exclude>
+                    <!-- Run by .ci/soak. -->
+                    <exclude>**/PresetSoakIT.java</exclude>
                   </excludes>
                 </configuration>
               </execution>
@@ -202,6 +207,9 @@
                     <include>**/FaultSuiteIT.java</include>
                     <include>**/IncidentIT.java</include>
                     <include>**/DeploymentIT.java</include>
+                    <include>**/DurableIT.java</include>
+                    <include>**/SlowMembersIT.java</include>
+                    <include>**/RollingUpgradeIT.java</include>
                   </includes>
                 </configuration>
               </execution>

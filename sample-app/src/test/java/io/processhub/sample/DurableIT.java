@@ -1,11 +1,13 @@
 package io.processhub.sample;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,6 +19,7 @@ import io.processhub.sample.Scenario.Change;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -95,16 +98,34 @@ class DurableIT {
             @TempDir Path directory) throws Exception {
         try (Target target = new Target();
                 SampleCluster cluster = new SampleCluster("import", "--sample.directory=" + directory)) {
-            String file = IntStream.range(0, count)
-                .mapToObj((i) -> "site-" + i + "," + target.url("/" + i) + "," + interval)
-                .collect(Collectors.joining("\n", "id,url,interval\n", ""));
-            Api api = cluster.start(MEMBERS).getFirst().api();
-            long begin = System.nanoTime();
-            Api.Response response = api.postCsv(file, Duration.ofMinutes(10));
-            System.out.printf("The import of %d monitors took %d ms%n", count, (System.nanoTime() - begin) / 1_000_000);
-            assertThat(response.status()).as(response.detail()).isEqualTo(201);
-            await().until(() -> target.calls().children().size() == count);
+            importAll(cluster, target, count, interval);
         }
+    }
+
+    @Tag("root")
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void freshMembersThatShareOneCoreStartEveryImportedMonitor(@TempDir Path directory) throws Exception {
+        try (CpuLimit core = new CpuLimit(1);
+                Target target = new Target();
+                SampleCluster cluster = new SampleCluster("slow-import", (name, arguments) -> SampleJvm
+                    .startUntuned(core.launcher(), name, SampleJvm.CLASS_PATH, Tethered.class, arguments),
+                        "--sample.directory=" + directory)) {
+            importAll(cluster, target, 1000, "1s");
+        }
+    }
+
+    private static void importAll(SampleCluster cluster, Target target, int count, String interval) throws IOException {
+        String file = IntStream.range(0, count)
+            .mapToObj((i) -> "site-" + i + "," + target.url("/" + i) + "," + interval)
+            .collect(Collectors.joining("\n", "id,url,interval\n", ""));
+        Api api = cluster.start(MEMBERS).getFirst().api();
+        long begin = System.nanoTime();
+        Api.Response response = api.postCsv(file, Duration.ofMinutes(10));
+        System.out.printf("The import of %d monitors took %d ms and ended with status %d%n", count,
+                (System.nanoTime() - begin) / 1_000_000, response.status());
+        assertThat(response.status()).as(response.detail()).isEqualTo(201);
+        await().until(() -> target.calls().children().size() == count);
     }
 
     private static long checkpointedCalls(JdbcClient jdbc, String monitor) {
