@@ -1,0 +1,51 @@
+package io.processhub.sample;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+import io.processhub.sample.Platform.Instance;
+import io.processhub.sample.TenantLoad.Mix;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Upgrades three members with the database preset under load, and rolls them back. */
+@Tag("root")
+@Tag("long")
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class RollingUpgradeIT {
+
+    private static final String RELEASE = "c212cecf";
+
+    private static final int MEMBERS = 3;
+
+    @Test
+    void anUpgradeAndARollbackFailNoCall() throws Exception {
+        Path released = PreviousRelease.build(RELEASE);
+        List<Outcome> outcomes = new ArrayList<>();
+        try (TenantDeployment platform = new TenantDeployment("upgrade", 3 * MEMBERS)) {
+            platform.useClassPath(PreviousRelease.classPathWith(released));
+            platform.deploy(MEMBERS).forEach((worker) -> assertUses(worker, released));
+            platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
+            for (Path library : List.of(PreviousRelease.current(), released)) {
+                platform.useClassPath(PreviousRelease.classPathWith(library));
+                for (int i = 1; i <= MEMBERS; i++) {
+                    outcomes.add(platform.measure(
+                            (library.equals(released) ? "rollback " : "upgrade ") + i + " of " + MEMBERS,
+                            () -> assertUses(platform.replaceOldest(), library)));
+                }
+            }
+        }
+        assertThat(outcomes).allMatch((outcome) -> outcome.recovered() && outcome.failures().isEmpty()
+                && outcome.verdict().overlaps().isEmpty());
+    }
+
+    private static void assertUses(Instance worker, Path library) {
+        assertThat(Path.of(worker.api().get("/library").text())).isEqualTo(library);
+    }
+
+}
