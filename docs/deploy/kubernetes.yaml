@@ -71,7 +71,7 @@ spec:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 5
           resources:
-            # There is no CPU limit, because a throttled member can lose its lease.
+            # There is no CPU limit, because a throttled member starts slowly and delays the calls to its children.
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}
           volumeMounts: [{name: config, mountPath: /config}]

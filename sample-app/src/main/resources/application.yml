@@ -41,7 +41,6 @@ processhub:
     strategy: pubsub                # every change is sent to all members immediately
     pubsub:
       sync-interval: 15s            # how often members compare their views of the registry
-  lease-duration: 1s                # with a quorum strategy: how long a member may run children without renewing its lease
   restart:
     mode: permanent                 # a monitor that fails is restarted ...
     max-restarts: 15                # ... unless it fails more often than this
@@ -53,8 +52,6 @@ processhub:
       jitter: 0.2
   cluster:
     port: 5701                      # uses the first free port from this one upward
-    heartbeat-interval: 1s
-    heartbeat-timeout: 5s           # a member that is silent for this long is considered down
     labels:
       http: http://${server.address}:${server.port}   # the address that /cluster shows
 

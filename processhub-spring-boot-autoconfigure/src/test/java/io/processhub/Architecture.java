@@ -110,9 +110,11 @@ final class Architecture {
         table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "store", "hazelcast.wire", "hazelcast.tls"));
         table.put("hazelcast.map",
                 List.of("", "protocol", "registry", "runtime", "store", "hazelcast.wire", "hazelcast.bridge"));
-        table.put("hazelcast.delivery", List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.bridge"));
+        table.put("hazelcast.recovery", List.of("protocol", "runtime", "hazelcast.bridge"));
+        table.put("hazelcast.delivery",
+                List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.bridge", "hazelcast.recovery"));
         table.put("hazelcast", List.of("", "runtime", "store", "hazelcast.wire", "hazelcast.tls", "hazelcast.bridge",
-                "hazelcast.map", "hazelcast.delivery"));
+                "hazelcast.map", "hazelcast.delivery", "hazelcast.recovery"));
         table.put("store.jdbc", List.of("", "protocol", "runtime", "store"));
         table.put("cloud", List.of("", "runtime", "hub"));
         table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "hub"));

@@ -13,8 +13,12 @@ import io.processhub.internal.quorum.LeaseTimes;
  * @param trustConnectionRefused whether a member that the cluster has removed is
  * considered dead immediately, so that its children are taken over before its lease
  * expires
+ * @param removalTimeout the time without contact after which a member is considered lost.
+ * Until then, children whose lease has expired wait for its renewal
  */
-public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
+public record LeaseSettings(Duration duration, boolean trustConnectionRefused, Duration removalTimeout) {
+
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(12);
 
     private static final Duration MIN_DURATION = Duration.ofMillis(200);
 
@@ -26,12 +30,26 @@ public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
 
     /**
      * Create lease settings.
-     * @throws IllegalArgumentException if the duration is out of range
+     * @throws IllegalArgumentException if a duration is out of range
      */
     public LeaseSettings {
         if (duration.compareTo(MIN_DURATION) < 0 || duration.compareTo(LeaseTimes.MAX_DURATION) > 0) {
             throw new IllegalArgumentException("lease-duration: " + duration + " (expected: 200 ms to 1 min)");
         }
+        if (!removalTimeout.isPositive()) {
+            throw new IllegalArgumentException("removal-timeout: " + removalTimeout + " (expected: more than 0)");
+        }
+    }
+
+    /**
+     * Create lease settings under which a member is considered lost after 12 seconds.
+     * @param duration how long a lease is valid
+     * @param trustConnectionRefused whether a removed member is considered dead
+     * immediately
+     * @throws IllegalArgumentException if the duration is out of range
+     */
+    public LeaseSettings(Duration duration, boolean trustConnectionRefused) {
+        this(duration, trustConnectionRefused, REMOVAL_TIMEOUT);
     }
 
     /**
@@ -48,7 +66,7 @@ public record LeaseSettings(Duration duration, boolean trustConnectionRefused) {
      * @return the derived times
      */
     public LeaseTimes times() {
-        return new LeaseTimes(this.duration);
+        return new LeaseTimes(this.duration, this.removalTimeout);
     }
 
 }

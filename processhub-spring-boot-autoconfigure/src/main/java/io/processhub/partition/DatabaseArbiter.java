@@ -6,25 +6,26 @@ import java.util.Optional;
 import io.processhub.PartitionToleranceStrategy;
 
 /**
- * {@link PartitionToleranceStrategy} that uses a database as arbiter. Every voter must
- * confirm each lease. The database holds the list of voters. During a network partition,
- * each side tries to remove the other side from that list. The side that succeeds first
- * continues, and the other side stops its children. The strategy works with any number of
- * members, including one or two.
+ * {@link PartitionToleranceStrategy} that uses a database as arbiter. The database holds
+ * the list of voters. A voter renews its lease by reading that list, or else from all
+ * other voters. If a network partition outlasts
+ * {@code processhub.cluster.silence-timeout}, each side tries to remove the other side
+ * from that list. The side that succeeds first continues, and the other side stops its
+ * children. The strategy works with any number of members, including one or two.
  * <p>
  * <strong>Warning:</strong> if the database loses its most recent writes, for example in
  * a failover to an asynchronous replica, both sides of a partition may continue. Use
  * synchronous replication.
  * <p>
- * The larger side continues if all links fail within a quarter of a lease duration, none
- * of its members pauses or responds late, and it reaches the database as quickly as the
- * smaller side. An evicted member stops its children when it learns of the eviction or
- * its lease expires. Members measure time with their own clocks, so a step of the
- * database's clock does not affect running members.
+ * The larger side normally continues, because the smaller one waits longer before it
+ * evicts. An evicted member stops its children when it learns of the eviction, and they
+ * are inactive once its lease has expired. Members measure time with their own clocks, so
+ * a step of the database's clock does not affect running members.
  * <p>
- * With HikariCP, the arbiter's connection is opened outside the pool, so an exhausted
- * pool causes no delay. It uses the pool's driver, driver properties, catalog, schema and
- * {@code connection-init-sql}, and reads the current credentials for every reconnect.
+ * With HikariCP, the arbiter's two connections are opened outside the pool, so an
+ * exhausted pool causes no delay. They use the pool's driver, driver properties, catalog,
+ * schema and {@code connection-init-sql}, and the current credentials for every
+ * reconnect.
  * <p>
  * A proxy or wrapper around HikariCP is bypassed only if a check at startup passes: both
  * connections must have the same URL, user, catalog and schema, and the arbiter's table

@@ -104,7 +104,8 @@ final class PlainMember {
             case Effect.Renewed _, Effect.Limit _, Effect.CompleteStart _, Effect.CompleteStop _, Effect.CompleteMove _,
                     Effect.CompleteUpdate _, Effect.LogFailure _, Effect.LogInfo _, Effect.LogWarning _,
                     Effect.RemoveNode _, Effect.PublishEvent _, Effect.Drained _, Effect.DiscardPrepared _,
-                    Effect.ChangeClaim _, Effect.OfferState _, Effect.CallArbiter _ ->
+                    Effect.ChangeClaim _, Effect.OfferState _, Effect.CallArbiter _, Effect.ReadArbiter _,
+                    Effect.ForgetNode _, Effect.SetMergePreference _ ->
                 {
                 }
         }

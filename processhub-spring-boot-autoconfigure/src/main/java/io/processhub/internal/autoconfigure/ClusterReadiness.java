@@ -3,6 +3,7 @@ package io.processhub.internal.autoconfigure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -21,16 +22,22 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.SmartApplicationListener;
 
 /**
  * Keeps a member that discovers its peers through the database from being ready while it
  * is outside their cluster. It delays the rest of the startup, so that runners can use
  * the hub and a deployment waits for it, and withdraws the readiness of a member that is
- * cut off later.
+ * cut off later. If no earlier member is alive, the application starts without the hub,
+ * whose timeout can take minutes.
  */
-final class ClusterReadiness implements SmartLifecycle {
+final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener {
+
+    private static final Duration CHILDREN_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(15);
 
@@ -41,6 +48,8 @@ final class ClusterReadiness implements SmartLifecycle {
     private final ConfigurableApplicationContext context;
 
     private volatile @Nullable ScheduledExecutorService monitor;
+
+    private volatile boolean started;
 
     private boolean withdrawn;
 
@@ -62,10 +71,7 @@ final class ClusterReadiness implements SmartLifecycle {
         AvailabilityChangeEvent.publish(this.context, LivenessState.CORRECT);
         try (StartupWait _ = StartupWait.begin("until this member has joined the running members or replaced them")) {
             // An arbiter lets one of two isolated members proceed.
-            while (hubs.stream()
-                .filter(LocalHub::isAlive)
-                .anyMatch((hub) -> (hub.vitals().arbitrated() && !hub.isCallOnly()) ? !hub.quorum().held()
-                        : members.isIsolated())) {
+            while (hubs.stream().filter(LocalHub::isAlive).anyMatch((hub) -> isJoining(hub, members))) {
                 Thread.sleep(50);
             }
             // The first calls would otherwise wait for that load, and might time out.
@@ -76,6 +82,9 @@ final class ClusterReadiness implements SmartLifecycle {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while waiting to join the cluster", ex);
         }
+        if (!this.started && this.context.containsLocalBean("springApplicationArguments")) {
+            hubs.forEach((hub) -> hub.setStartupThread(Thread.currentThread()));
+        }
         ScheduledExecutorService executor = Executors
             .newSingleThreadScheduledExecutor(Threads.platform("processhub-readiness"));
         this.monitor = executor;
@@ -85,6 +94,54 @@ final class ClusterReadiness implements SmartLifecycle {
                 update(lacksQuorum && (members.problem() != null || hubs.stream().anyMatch(LocalHub::isMerging)),
                         availability);
             }, 1, 1, TimeUnit.SECONDS));
+    }
+
+    private static boolean isJoining(LocalHub hub, DatabaseDirectory members) {
+        if (!hub.vitals().arbitrated() || hub.isCallOnly()) {
+            return members.isIsolated();
+        }
+        return !hub.quorum().held() && (!hub.isAwaitingAbsentVoters() || members.hasOutsiders());
+    }
+
+    @Override
+    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
+        return type == ApplicationReadyEvent.class || type == AvailabilityChangeEvent.class;
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (!isRunning() || this.started) {
+            return;
+        }
+        if (event instanceof ApplicationReadyEvent ready && ready.getApplicationContext() == this.context) {
+            awaitChildren();
+        }
+        else if (event instanceof AvailabilityChangeEvent<?> change
+                && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
+            this.started = true;
+            this.parts.forEach((hub) -> hub.hub().setStartupThread(null));
+        }
+    }
+
+    /** Calls to the declared children would otherwise fail because they do not exist. */
+    private void awaitChildren() {
+        List<CompletableFuture<?>> starts = this.parts.stream()
+            .map(HubParts::hub)
+            .filter((hub) -> hub.isAlive() && hub.quorum().held())
+            .<CompletableFuture<?>>map(LocalHub::declaredChildren)
+            .toList();
+        try (StartupWait _ = StartupWait
+            .begin("until the children of the sources and the configuration have started")) {
+            Polling.await(() -> starts.stream().allMatch(CompletableFuture::isDone), CHILDREN_TIMEOUT);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void update(boolean cutOff, ApplicationAvailability availability) {

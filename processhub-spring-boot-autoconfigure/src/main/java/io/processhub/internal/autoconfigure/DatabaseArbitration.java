@@ -76,8 +76,11 @@ public final class DatabaseArbitration {
             HubDataSources.runInitializers(beans);
             DurableTables tables = PropertyValidation.under(DurableDatabase.PREFIX, properties::toTables);
             boolean answers = prepare(properties, tables, database);
-            return new JdbcArbiter(HubDataSources.forArbiter(database, tables, answers), tables,
-                    TestRows.idForArbiter(settings.hubId(), database, tables, beans), settings.lease().duration());
+            DataSource connections = HubDataSources.forArbiter(database, tables, answers);
+            return new JdbcArbiter(connections, tables,
+                    TestRows.idForArbiter(settings.hubId(), database, tables, beans),
+                    PropertyValidation.under(DurableDatabase.PREFIX, properties::checkedTimeLimit),
+                    connections != database);
         }
 
         /** Create or verify the table, and return whether the database is reachable. */

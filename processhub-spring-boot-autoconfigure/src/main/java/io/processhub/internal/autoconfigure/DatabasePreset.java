@@ -35,7 +35,7 @@ final class DatabasePreset {
         defaults.put("processhub.durability.store", "jdbc");
         defaults.put("processhub.durability.cluster-settle", "0s");
         defaults.put("processhub.partition-tolerance.strategy", "database");
-        defaults.put("processhub.partition-tolerance.database.lone-outage", "8s");
+
         defaults.put("processhub.cluster.bind-address", JoinConfigurer.AUTO);
         defaults.put("processhub.cluster.ssl.generate-keys", "true");
         ClusterProperties.Join join = binder.bindOrCreate("processhub.cluster.join", ClusterProperties.Join.class);

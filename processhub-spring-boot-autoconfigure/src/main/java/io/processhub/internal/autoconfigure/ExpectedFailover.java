@@ -34,6 +34,11 @@ record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMas
         if (!needsQuorum(settings.partitionTolerance())) {
             return new ExpectedFailover(CLOSED_CONNECTION, cutOff, cutOff);
         }
+        if (settings.partitionTolerance().arbiterOutage().isPresent()) {
+            // The voters evict a silent member themselves, even if it is the oldest.
+            Duration evicted = settings.lease().removalTimeout().plus(settings.lease().duration()).plus(TAKEOVER);
+            return new ExpectedFailover(killed(settings.lease()), evicted, evicted);
+        }
         return new ExpectedFailover(killed(settings.lease()), cutOff, cutOff.plus(NEW_MASTER));
     }
 

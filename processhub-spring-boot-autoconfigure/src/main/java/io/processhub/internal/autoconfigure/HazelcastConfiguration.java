@@ -87,7 +87,7 @@ public class HazelcastConfiguration {
                         (hub) -> LeaseCheck.ofApplications(hub, HazelcastHeartbeat.of(applications)));
                 return starter.start(tls.addTo(applications));
             }
-            Config config = complete(joining.config(), maps, properties);
+            Config config = complete(joining.config(hubs), maps, properties);
             if (isVerboseLoggingEnabled(environment)) {
                 HazelcastConfigs.tellAll(config);
             }

@@ -22,6 +22,7 @@ import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateSerializer;
 import io.processhub.coordination.HubSettings;
+import io.processhub.coordination.LeaseSettings;
 import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.durability.JdbcStates;
 import io.processhub.hazelcast.ClusterSecret;
@@ -377,17 +378,31 @@ public final class HubBeans {
     }
 
     LocalHub hub() {
-        HubSettings settings = get(HubSettings.class);
+        HubSettings settings = effectiveSettings();
         SpringChildTypes types = get(SpringChildTypes.class);
         HubNode node = get(HubNode.class);
         return new LocalHub(settings, this.properties.cluster().weight(), this.properties.cluster().labels(),
                 ApplicationDescription.of(environment(), types, namesOf(ChildSource.class), get(StaticChildren.class)),
-                node.cluster(), new HazelcastRegistryMap(node.hazelcast(), settings.hubId()), get(StateSettings.class),
-                types, get(MapQuorum.class), DatabaseArbitration.of(this.properties, settings, this.factory),
+                node.cluster(),
+                new HazelcastRegistryMap(node.hazelcast(), settings.hubId(),
+                        PropertyValidation.under(DurableDatabase.PREFIX,
+                                this.properties.durability()::registryTimeout)),
+                get(StateSettings.class), types, get(MapQuorum.class),
+                DatabaseArbitration.of(this.properties, settings, this.factory),
                 get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class)),
                 this.application.observer().getIfAvailable(() -> ChildObserver.NONE),
                 this.properties.toExecution(threadInitializer())
                     .observing(this.factory.getBeanProvider(ConnectionPressure.class).stream().toList()));
+    }
+
+    /** Return the settings with the timeout that suits the Hazelcast member. */
+    private HubSettings effectiveSettings() {
+        HubSettings own = get(HubSettings.class);
+        LeaseSettings lease = new LeaseSettings(own.lease().duration(), own.lease().trustConnectionRefused(),
+                this.properties.cluster().timeouts().removalTimeout(get(HubNode.class).heartbeat().timeout()));
+        return new HubSettings(own.hubId(), own.distribution(), own.redundancy(), own.migration(),
+                own.synchronization(), own.partitionTolerance(), lease, own.restart(), own.helloInterval(),
+                own.retryDelay(), own.tombstoneRetention(), own.recovery(), own.shared(), own.crashWindow());
     }
 
     private Runnable threadInitializer() {
@@ -405,7 +420,7 @@ public final class HubBeans {
 
     HubConfigSummary summary() {
         return new HubConfigSummary(this.properties.hubId(), this.properties.strategiesByKind(),
-                ExpectedFailover.of(get(HubSettings.class), get(HubNode.class).heartbeat()).text());
+                ExpectedFailover.of(effectiveSettings(), get(HubNode.class).heartbeat()).text());
     }
 
     HubLifecycle lifecycle() {
@@ -438,7 +453,7 @@ public final class HubBeans {
                 hub.members().stream().map(Member::name).toList(), this.properties.strategies(),
                 ExpectedFailover.needsQuorum(settings.partitionTolerance())
                         ? "Children run only while this member has quorum" : "No quorum is needed",
-                ExpectedFailover.of(settings, node.heartbeat()).text());
+                ExpectedFailover.of(effectiveSettings(), node.heartbeat()).text());
     }
 
     OtherClusterDetector otherClusters() {

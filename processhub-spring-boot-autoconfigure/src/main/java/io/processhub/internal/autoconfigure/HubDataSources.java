@@ -146,7 +146,7 @@ final class HubDataSources {
         return new SharedPool(source, name);
     }
 
-    /** Return the source of the one connection that the arbiter keeps open. */
+    /** Return the source of the connections that the arbiter keeps open. */
     static DataSource forArbiter(DataSource source, DurableTables tables, boolean reachable) {
         DataSource unpooled = HIKARI ? UnpooledHikariDataSource.ifEquivalent(source, reachable,
                 (other) -> !tables.isArbiterMissingFrom(other)) : null;

@@ -2,12 +2,14 @@ package io.processhub.internal.autoconfigure;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.instance.EndpointQualifier;
+import io.processhub.coordination.HubSettings;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastDiscovery;
 import io.processhub.hazelcast.HazelcastSettings;
@@ -70,11 +72,12 @@ final class JoinConfigurer {
     }
 
     /** Create the member's configuration. The caller may modify it. */
-    Config config() {
+    Config config(List<HubSettings> hubs) {
         Mode mode = mode();
         String address = bindAddress(mode);
         HazelcastSettings settings = PropertyValidation.under(PREFIX,
-                () -> this.properties.toSettings(this.applicationName, toJoin(mode), address));
+                () -> this.properties.toSettings(this.applicationName, toJoin(mode), address,
+                        hubs.stream().map(HubSettings::partitionTolerance).toList()));
         Config config = HazelcastConfigs.of(settings);
         advertise(config);
         return switch (mode) {

@@ -111,7 +111,7 @@ final class StrategyResolver {
     private PartitionToleranceStrategy partitionTolerance() {
         var chosen = this.properties.partitionTolerance();
         return find(new Choice("partition-tolerance", chosen.strategy(), PartitionToleranceProperties.BUILT_IN),
-                PartitionToleranceStrategy.class, chosen::builtIn);
+                PartitionToleranceStrategy.class, this.properties::builtInPartitionTolerance);
     }
 
     private <S> S find(Choice choice, Class<S> contract, Supplier<@Nullable S> builtIn) {

@@ -151,7 +151,7 @@ final class CallLanes implements CallReplies {
     private CallRoutes.Route route(ChildKey key, CallLane lane, long now) {
         if (this.routes.rejoining().test(now)) {
             return new CallRoutes.Route.Held(
-                    "this member's process was paused, and it has not rejoined the cluster yet");
+                    "this member is not in contact with the cluster yet, or was paused or cut off");
         }
         CallRoutes.Route route = this.routes.find(key, lane.hint());
         MemberId owner = (route instanceof CallRoutes.Route.Unknown && !lane.isRedirected())

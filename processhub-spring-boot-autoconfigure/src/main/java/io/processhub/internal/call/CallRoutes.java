@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * might not contain it yet
  * @param activatingMember returns the other member that activates an entity when it
  * receives a call, or {@code null} if this member has to send a start request
- * @param rejoining tests whether the view may be outdated after a pause of this member,
+ * @param rejoining tests whether the view may be outdated after a pause or an eviction,
  * given {@link System#nanoTime()}
  */
 public record CallRoutes(MemberId self, Function<ChildKey, @Nullable ChildRecord> records,

@@ -19,14 +19,6 @@ public final class LeaseDeadline {
     /** The expiry time if no lease is required. */
     private static final long NEVER = Long.MAX_VALUE;
 
-    /**
-     * The multiple of {@link #renewalTimeout} for which a child with an expired lease
-     * waits. Within that time, the member either renews the lease or stops the child. The
-     * member normally decides within half a lease duration, but the hub's event loop may
-     * be delayed.
-     */
-    private static final int DECISION_TIMEOUT_FACTOR = 6;
-
     /** The interval, in nanoseconds, at which a waiting thread rechecks its condition. */
     private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -35,6 +27,8 @@ public final class LeaseDeadline {
     private final boolean required;
 
     private final Duration renewalTimeout;
+
+    private final Duration maxSuspension;
 
     /** The member's lease, which is this object unless it belongs to a range. */
     private final LeaseDeadline member;
@@ -51,8 +45,11 @@ public final class LeaseDeadline {
      * Create a lease that has not been granted yet.
      * @param renewalTimeout how long a stopping child waits for an expired lease to be
      * renewed
+     * @param maxSuspension the time within which the member either renews an expired
+     * lease or stops its children
      */
-    public LeaseDeadline(MonotonicClock clock, boolean required, Duration renewalTimeout) {
+    public LeaseDeadline(MonotonicClock clock, boolean required, Duration renewalTimeout, Duration maxSuspension) {
+        this.maxSuspension = maxSuspension;
         this.clock = clock;
         this.required = required;
         this.renewalTimeout = renewalTimeout;
@@ -60,11 +57,17 @@ public final class LeaseDeadline {
         this.member = this;
     }
 
+    /** Create the lease of children that need none. */
+    public LeaseDeadline(MonotonicClock clock) {
+        this(clock, false, Duration.ZERO, Duration.ZERO);
+    }
+
     /** Create the lease that the entities of one range share. */
     LeaseDeadline(LeaseDeadline member) {
         this.clock = member.clock;
         this.required = member.required;
         this.renewalTimeout = member.renewalTimeout;
+        this.maxSuspension = member.maxSuspension;
         this.member = member;
     }
 
@@ -104,6 +107,11 @@ public final class LeaseDeadline {
         return this.required;
     }
 
+    /** Return whether the lease expired more than the given time before another one. */
+    public boolean hasBeenExpiredFor(Duration time, long now) {
+        return this.required && now - this.member.end > time.toNanos();
+    }
+
     boolean isExpired() {
         return this.required && System.nanoTime() - this.member.end >= 0;
     }
@@ -124,7 +132,8 @@ public final class LeaseDeadline {
      * @return whether the lease is valid
      */
     boolean await(BooleanSupplier undecided) {
-        return this.member.await(this.renewalTimeout.multipliedBy(DECISION_TIMEOUT_FACTOR), undecided);
+        // Allow for a delay of the event loop.
+        return this.member.await(this.maxSuspension.plus(this.renewalTimeout.multipliedBy(3)), undecided);
     }
 
     /**

@@ -216,6 +216,19 @@ public final class HubCoordinator {
         return this.parts.quorum.status().isRejecting();
     }
 
+    /** Return whether calls are currently rejected. May be called from any thread. */
+    public boolean isRejectingCalls() {
+        return this.parts.quorum.status().isRejectingCalls();
+    }
+
+    /**
+     * Return whether this member has just started, and has to wait for the timeout of
+     * voters that it cannot find. May be called from any thread.
+     */
+    public boolean isAwaitingAbsentVoters() {
+        return this.parts.quorum.status().isAwaitingAbsentVoters();
+    }
+
     /**
      * Return whether this member may be outdated after a pause. May be called from any
      * thread.
@@ -307,6 +320,8 @@ public final class HubCoordinator {
             case CoordinatorInput.ChildExited exited -> this.parts.restarts.exited(exited);
             case CoordinatorInput.ChildStuck stuck -> this.parts.restarts.stuck(stuck);
             case CoordinatorInput.ArbiterResponse ruled -> this.parts.quorum.receive(ruled);
+            case CoordinatorInput.ArbiterRead read -> this.parts.quorum.receive(read);
+            case CoordinatorInput.CrashedPredecessors crashed -> this.parts.quorum.receive(crashed);
             case CoordinatorInput.Tick _ -> {
             }
             case CoordinatorInput.Resumed _ -> this.handshake.resumed();

@@ -216,7 +216,7 @@ final class PauseRequests {
         }
         else if (!change.pauses() || row.isPaused() && row.claims().isEmpty()) {
             if (!this.quorum.voting().isRequired()
-                    || !this.quorum.lease().confirmedAt().isBefore(Objects.requireNonNull(change.writtenAt))) {
+                    || this.quorum.lease().isConfirmedSince(Objects.requireNonNull(change.writtenAt))) {
                 end(change, null);
             }
             else {

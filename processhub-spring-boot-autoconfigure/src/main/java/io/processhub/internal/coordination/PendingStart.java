@@ -29,10 +29,12 @@ final class PendingStart {
     static final int WINDOW = 3 * Outbox.BATCH;
 
     /**
-     * The window for durable children, each of which writes its record and loads its
-     * state.
+     * The largest window for durable children, each of which writes its record and loads
+     * its state.
      */
     static final int DURABLE_WINDOW = 250;
+
+    private static final int MIN_WINDOW = 16;
 
     /**
      * Limits how long children that hang while starting delay the rest of a bulk start.
@@ -41,12 +43,16 @@ final class PendingStart {
 
     private final CoordinatorInput.Start call;
 
-    /** The number of specs that {@link #next()} has passed. */
+    /** The number of specs that {@link #next} has passed. */
     private int passed;
 
     private final Set<ChildKey> inFlight = new LinkedHashSet<>();
 
     private Instant deadline = Instant.MIN;
+
+    private int window;
+
+    private @Nullable Instant sentAt;
 
     /** The children whose outcome is not final yet. */
     private final Map<ChildKey, ChildSpec> open = new LinkedHashMap<>();
@@ -65,14 +71,22 @@ final class PendingStart {
         this.call = call;
         this.errors = new ArrayList<>(call.errors());
         call.specs().forEach((spec) -> this.open.put(spec.key(), spec));
+        this.window = !call.durable() ? WINDOW : isLarge() ? 4 * MIN_WINDOW : DURABLE_WINDOW;
     }
 
     CoordinatorInput.Start call() {
         return this.call;
     }
 
-    private int window() {
-        return this.call.durable() ? DURABLE_WINDOW : WINDOW;
+    /** Keep the responses well within the timeout, however slow the database is. */
+    private void adaptWindow(Duration roundTrip) {
+        long timeout = this.call.timeout().toMillis();
+        if (roundTrip.toMillis() - paceMillis() > (timeout - paceMillis()) / 5) {
+            this.window = Math.max(this.window / 2, MIN_WINDOW);
+        }
+        else if (roundTrip.toMillis() < timeout / 3) {
+            this.window = Math.min(this.window * 3 / 2, DURABLE_WINDOW);
+        }
     }
 
     /**
@@ -92,9 +106,17 @@ final class PendingStart {
      * Return the children to send now. Half of the window must be free, so that they
      * share writes.
      */
-    List<ChildSpec> next() {
+    List<ChildSpec> next(Instant now) {
         List<ChildSpec> next = new ArrayList<>();
-        int room = (this.inFlight.size() <= window() / 2) ? window() - this.inFlight.size() : 0;
+        if (this.inFlight.size() > this.window / 2) {
+            return next;
+        }
+        Instant last = this.sentAt;
+        if (last != null && paceMillis() > 0) {
+            adaptWindow(Duration.between(last, now));
+        }
+        this.sentAt = now;
+        int room = this.window - this.inFlight.size();
         while (next.size() < room && this.passed < this.call.specs().size()) {
             ChildSpec spec = this.call.specs().get(this.passed++);
             if (this.open.containsKey(spec.key())) {

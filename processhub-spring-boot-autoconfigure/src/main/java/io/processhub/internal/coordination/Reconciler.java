@@ -63,7 +63,7 @@ final class Reconciler {
 
     private final PausedChildren paused;
 
-    /** The children to check when this member has rejoined after a pause. */
+    /** The children to check when this member may make decisions again. */
     private final Set<ChildKey> postponed = new LinkedHashSet<>();
 
     Reconciler(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum, Roles roles,
@@ -96,7 +96,9 @@ final class Reconciler {
      * Reconcile at most one batch of queued children and send the resulting commands.
      */
     void round(int limit) {
-        if (this.member.rejoining().tryEnd(this.member.now())) {
+        this.member.rejoining().tryEnd(this.member.now());
+        boolean undecided = this.member.rejoining().isPending() || this.quorum.status().isSuspended();
+        if (!undecided && !this.postponed.isEmpty()) {
             this.member.work().soon(this.postponed);
             this.postponed.clear();
         }
@@ -105,7 +107,7 @@ final class Reconciler {
         if (this.quorum.status().isMissing()) {
             keys.forEach(this::suspend);
         }
-        else if (this.member.rejoining().isPending()) {
+        else if (undecided) {
             keys.forEach(this::postpone);
         }
         else {
@@ -133,7 +135,7 @@ final class Reconciler {
                     && this.children.all().allMatch((child) -> child.isStuck() || !child.phase().hasThread());
         }
         return this.startHandler.isEmpty() && this.registry.calls().isEmpty() && this.member.work().isEmpty()
-                && !this.quorum.isNeeded() && holdsNothingButStuckChildren();
+                && this.postponed.isEmpty() && !this.quorum.isNeeded() && holdsNothingButStuckChildren();
     }
 
     /** Return whether this member's only claims are those of stuck children. */

@@ -1,6 +1,5 @@
 package io.processhub.internal.coordination;
 
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -107,9 +106,8 @@ final class Roles {
      * could later overwrite those of the majority.
      */
     private boolean mayAdd(ChildKey key) {
-        Instant confirmed = this.quorum.voting().isRequired() ? this.quorum.lease().until() : Instant.MAX;
-        if (confirmed.equals(Instant.MAX)
-                || this.member.membership().lastDeparture().plus(this.times.duration()).isBefore(confirmed)) {
+        if (!this.quorum.voting().isRequired()
+                || this.quorum.lease().isConfirmedSince(this.member.membership().lastDeparture().plusNanos(1))) {
             return true;
         }
         this.member.later(this.times.interval(), () -> this.member.work().soon(key));

@@ -151,7 +151,8 @@ final class StartRequests {
      * the owners or the database.
      */
     private void sendNext(PendingStart start) {
-        for (List<ChildSpec> next = start.next(); !next.isEmpty(); next = start.next()) {
+        for (List<ChildSpec> next = start.next(this.member.now()); !next.isEmpty(); next = start
+            .next(this.member.now())) {
             route(start, next);
         }
     }

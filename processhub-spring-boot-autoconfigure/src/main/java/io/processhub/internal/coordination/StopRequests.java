@@ -222,7 +222,7 @@ final class StopRequests {
             stop.endedAt = this.member.now();
             this.quorum.lease().renewSoon();
         }
-        else if (!this.quorum.lease().confirmedAt().isBefore(overAt)) {
+        else if (this.quorum.lease().isConfirmedSince(overAt)) {
             return true;
         }
         this.unconfirmed.add(key);

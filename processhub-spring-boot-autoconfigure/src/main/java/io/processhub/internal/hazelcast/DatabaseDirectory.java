@@ -112,11 +112,13 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
     }
 
     private void report(List<String> unreached) {
-        String found = unreached.isEmpty() ? null : "This member (" + this.address
-                + ") cannot connect to the running members at " + unreached + ". Open TCP port "
-                + HazelcastInternals.parseAddress(unreached.getFirst(), 0).port()
-                + " (processhub.cluster.port) between all instances, in both directions."
-                + " If an address is wrong, set processhub.cluster.bind-address or processhub.cluster.advertised-address on that member.";
+        String found = unreached.isEmpty() ? null : unreached.stream().allMatch(this.heartbeat::hasMet)
+                ? "This member (" + this.address + ") has lost its connection to the running members at " + unreached
+                        + ", and keeps trying to reach them."
+                : "This member (" + this.address + ") cannot connect to the running members at " + unreached
+                        + ". Open TCP port " + HazelcastInternals.parseAddress(unreached.getFirst(), 0).port()
+                        + " (processhub.cluster.port) between all instances, in both directions."
+                        + " If an address is wrong, set processhub.cluster.bind-address or processhub.cluster.advertised-address on that member.";
         if (found != null && !found.equals(this.problem)) {
             log.warn("{}", found);
         }
@@ -137,12 +139,16 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
      */
     public boolean isIsolated() {
         HazelcastInstance member = this.hazelcast;
-        return member != null
-                && member.getCluster()
-                    .getMembers()
-                    .stream()
-                    .allMatch((other) -> other.localMember() || other.isLiteMember())
-                && !this.heartbeat.outsiders(member, Duration.ZERO).isEmpty();
+        return member != null && member.getCluster()
+            .getMembers()
+            .stream()
+            .allMatch((other) -> other.localMember() || other.isLiteMember()) && hasOutsiders();
+    }
+
+    /** Return whether workers are running outside this member's cluster. */
+    public boolean hasOutsiders() {
+        HazelcastInstance member = this.hazelcast;
+        return member != null && !this.heartbeat.outsiders(member, Duration.ZERO).isEmpty();
     }
 
     /**

@@ -16,6 +16,8 @@ import io.processhub.internal.hazelcast.MemberPortProbe.Census;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
+import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
 import io.processhub.internal.hazelcast.tls.Handshakes;
 import io.processhub.internal.hazelcast.tls.TlsContext;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,8 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
 
     private final PeerMonitor peers = new PeerMonitor();
 
+    private final ClusterRecovery recovery;
+
     /**
      * Add this object's listeners to the configuration of a member that is about to
      * start.
@@ -60,11 +64,22 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
         config.addListenerConfig(new ListenerConfig(this.probe));
         config.addListenerConfig(new ListenerConfig(this.peers));
         HazelcastCluster.reportPeers(config, this.peers);
+        this.recovery = new ClusterRecovery(config, HazelcastHeartbeat.of(config).interval(), () -> this.searched);
     }
 
     @Override
     public void starting(MemberNode node) {
         MemberLogFilter.listenTo(node);
+    }
+
+    @Override
+    public void started(HazelcastInstance member) {
+        this.recovery.start(member);
+    }
+
+    @Override
+    public boolean mayMergeInto(Address target) {
+        return this.recovery.mayMergeInto(target);
     }
 
     @Override

@@ -53,12 +53,12 @@ public final class MemberLogFilter implements LogListener {
 
     /**
      * The beginnings of harmless messages, which are suppressed. They report a response
-     * that arrived after its call had timed out, or a step of a cluster merge that is
-     * retried a second later.
+     * that arrived after its call had timed out, a step of a cluster merge that is
+     * retried a second later, or a pause, which the hub logs itself.
      */
     private static final List<String> HARMLESS = List.of("Future.complete(Object) on completed future",
-            "Still have pending migration tasks, cannot lock cluster state!",
-            "While changing cluster state to FROZEN!");
+            "Still have pending migration tasks, cannot lock cluster state!", "While changing cluster state to FROZEN!",
+            "Resetting heartbeat timestamps");
 
     private static final String EXPIRED_HEARTBEAT = "Ignoring heartbeat from ";
 

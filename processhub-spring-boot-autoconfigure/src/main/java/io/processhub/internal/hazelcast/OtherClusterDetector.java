@@ -37,7 +37,10 @@ public final class OtherClusterDetector implements AutoCloseable {
     public void start(HazelcastInstance hazelcast, String address, boolean arbitrated) {
         this.heartbeat.repeat(() -> {
             this.heartbeat.beat(address, hazelcast.getCluster().getLocalMember().getUuid().toString(), false, "");
-            List<String> others = this.heartbeat.outsiders(hazelcast, GRACE);
+            List<String> others = this.heartbeat.outsiders(hazelcast, GRACE)
+                .stream()
+                .filter((other) -> !this.heartbeat.hasMet(other))
+                .toList();
             report(others.isEmpty() ? null : "Another cluster uses the tables of hub '" + this.hubId
                     + "': the members at " + others + " are running, but are not connected to this member. "
                     + (arbitrated ? "Of the clusters that use the database strategy, only one runs children."

@@ -3,6 +3,7 @@ package io.processhub.internal.hazelcast;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +51,9 @@ final class TableHeartbeat implements AutoCloseable {
 
     /** When each live member was first seen outside this member's cluster. */
     private final Map<String, Long> outsideSince = new HashMap<>();
+
+    /** The members that have been in this member's cluster. */
+    private final Set<String> met = new HashSet<>();
 
     private volatile Map<String, Peer> peers = Map.of();
 
@@ -139,6 +143,11 @@ final class TableHeartbeat implements AutoCloseable {
             .stream()
             .map((member) -> member.getUuid().toString())
             .collect(Collectors.toSet());
+        this.met.retainAll(this.peers.keySet());
+        peers().stream()
+            .map((peer) -> peer.row().entry())
+            .filter((entry) -> nodes.contains(entry.node()))
+            .forEach((entry) -> this.met.add(entry.id()));
         Map<String, Peer> outside = new HashMap<>(this.peers);
         outside.values().removeIf((peer) -> {
             Entry entry = peer.row().entry();
@@ -153,6 +162,17 @@ final class TableHeartbeat implements AutoCloseable {
             .map((peer) -> peer.row().entry().address())
             .sorted()
             .toList();
+    }
+
+    /**
+     * Return whether the worker at an address has been in this member's cluster, so that
+     * its settings cannot be why it is outside.
+     */
+    synchronized boolean hasMet(String address) {
+        return peers().stream()
+            .filter(Peer::alive)
+            .map((peer) -> peer.row().entry())
+            .anyMatch((entry) -> entry.address().equals(address) && this.met.contains(entry.id()));
     }
 
     @Override

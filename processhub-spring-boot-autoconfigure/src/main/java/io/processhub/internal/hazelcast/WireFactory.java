@@ -6,6 +6,7 @@ import io.processhub.hazelcast.map.HigherEpochMergePolicy;
 import io.processhub.hazelcast.map.NewerStateMergePolicy;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.StateBatch;
+import io.processhub.internal.hazelcast.bridge.Suspicion;
 import io.processhub.internal.hazelcast.map.DueAlarmPredicate;
 import io.processhub.internal.hazelcast.map.EntityScan;
 import io.processhub.internal.hazelcast.map.ReadIfDifferent;
@@ -40,6 +41,7 @@ public final class WireFactory implements DataSerializableFactory {
             case STATE_KEY -> new StateKey();
             case DUE_ALARM_PREDICATE -> new DueAlarmPredicate(0);
             case ENTITY_SCAN -> new EntityScan();
+            case SUSPICION -> new Suspicion();
         };
     }
 

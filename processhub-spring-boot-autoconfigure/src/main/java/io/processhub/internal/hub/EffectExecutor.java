@@ -205,6 +205,9 @@ final class EffectExecutor {
                 .whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable failure) -> this.signals
                     .accept(new CoordinatorInput.ArbiterResponse(record,
                             (failure == null) ? null : FailureText.of(failure))));
+            case Effect.ReadArbiter _ -> this.arbiter.read()
+                .whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable _) -> this.signals
+                    .accept(new CoordinatorInput.ArbiterRead(record)));
             case Effect.Send send ->
                 this.outgoing.computeIfAbsent(send.node(), (node) -> new ArrayList<>(2)).add(send.message());
             case Effect.PrepareChild prepare -> this.threads.prepare(prepare);
@@ -224,6 +227,8 @@ final class EffectExecutor {
                 this.requests.moves().complete(move.request(), Optional.ofNullable(move.failure()));
             case Effect.LogInfo note -> log.info("Hub {}: {}", this.hubId, note.what());
             case Effect.RemoveNode remove -> this.cluster.remove(remove.node());
+            case Effect.ForgetNode forget -> this.cluster.forget(forget.node());
+            case Effect.SetMergePreference merge -> this.cluster.prefer(merge.preference());
             case Effect.LogWarning warning -> log.warn("Hub {}: {}", this.hubId, warning.what());
             case Effect.LogFailure report -> this.failures.add(report);
             case Effect.PublishEvent tell -> publish(tell.event());

@@ -112,6 +112,12 @@ public final class HubLifecycle implements SmartLifecycle, DisposableBean, Appli
         return false;
     }
 
+    /** Precede the listener that delays readiness until the children have started. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE - 1;
+    }
+
     @Override
     public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
         return type == ContextRefreshedEvent.class || type == ApplicationStartedEvent.class

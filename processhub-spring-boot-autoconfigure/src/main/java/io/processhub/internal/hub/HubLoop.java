@@ -30,8 +30,8 @@ final class HubLoop {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(100);
 
     /**
-     * The time without progress after which a warning is logged. No normal iteration
-     * takes this long, and other members may soon consider this member lost.
+     * The time without progress after which this member may be outdated. No normal
+     * iteration takes this long, and other members may soon consider this member lost.
      */
     private static final Duration LONG_PAUSE = Duration.ofSeconds(4);
 
@@ -40,6 +40,8 @@ final class HubLoop {
      * unless the JVM is paused.
      */
     private static final int BLOCKED_CHECKS = 40;
+
+    private static final Duration LOGGED_PAUSE = Duration.ofSeconds(1);
 
     private final String hubId;
 
@@ -67,6 +69,8 @@ final class HubLoop {
      * iteration.
      */
     private final AtomicInteger watchdogChecks = new AtomicInteger();
+
+    private volatile long checkedAt;
 
     private volatile boolean deciding;
 
@@ -110,6 +114,7 @@ final class HubLoop {
 
     private void run() {
         this.awokeAt = System.nanoTime();
+        this.checkedAt = this.awokeAt;
         Runnable look = this::checkBlocked;
         VirtualThreadSchedulerTuner.INSTANCE.add(look);
         try {
@@ -126,11 +131,18 @@ final class HubLoop {
     }
 
     /**
-     * Log a warning if the loop is blocked. Called ten times per second by a watchdog
-     * thread. It counts these calls instead of measuring time, so that a pause of the
-     * whole JVM is not mistaken for a blocked loop.
+     * Log a warning if the JVM was paused or the loop is blocked. Called ten times per
+     * second by a watchdog thread. It counts these calls instead of measuring time, so
+     * that a pause of the whole JVM is not mistaken for a blocked loop.
      */
     private void checkBlocked() {
+        long now = System.nanoTime();
+        long gap = now - this.checkedAt;
+        this.checkedAt = now;
+        if (gap > LOGGED_PAUSE.toNanos()) {
+            log.warn("Hub {}: This member did not run for {} s: its process was paused or starved of CPU time",
+                    this.hubId, Math.round(gap / 1e8) / 10.0);
+        }
         if (this.deciding && this.watchdogChecks.incrementAndGet() == BLOCKED_CHECKS) {
             Throwable place = new Throwable("Stack of the hub's thread");
             place.setStackTrace(this.thread.getStackTrace());
@@ -173,13 +185,10 @@ final class HubLoop {
         Instant due = this.coordinator.nextTick().isBefore(latest) ? this.coordinator.nextTick() : latest;
         List<CoordinatorInput> signals = this.queue.take(Math.max(0, Duration.between(now, due).toNanos()),
                 2 * this.limit.get());
-        long before = this.awokeAt;
         long awake = System.nanoTime();
         this.resuming = isOverdue(awake);
         this.awokeAt = awake;
         if (this.resuming) {
-            log.warn("Hub {}: This member did not run for {} s: its process was paused or starved of CPU time",
-                    this.hubId, Duration.ofNanos(awake - before).toSeconds());
             return Stream.concat(Stream.of(new CoordinatorInput.Resumed()), signals.stream()).toList();
         }
         return signals.isEmpty() ? List.of(new CoordinatorInput.Tick()) : signals;

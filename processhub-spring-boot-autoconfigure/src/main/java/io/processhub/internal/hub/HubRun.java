@@ -167,6 +167,11 @@ final class HubRun {
 
     private final LeaseDeadline lease;
 
+    /** How long the lease can be expired before this member may have been removed. */
+    private final Duration maxUnnoticed;
+
+    private final VoterFile voterFile;
+
     private final ScheduleReconciler schedules;
 
     private final HubTimer timer;
@@ -219,6 +224,7 @@ final class HubRun {
         long firstNumber = number << REQUEST_NUMBER_BITS;
         this.arbitrated = settings.partitionTolerance().arbiterOutage().isPresent();
         this.self = self;
+        this.voterFile = new VoterFile(this.hubId, self.id(), this.arbitrated && !cluster.isCallOnly());
         this.coordinator = new HubCoordinator(settings, this.self, this.view, listener::wants, firstNumber);
         GuardedStrategies strategies = new GuardedStrategies(this.coordinator.effectiveSettings());
         this.ownership = new Ownership(strategies, strategies, this.view, this.coordinator::load);
@@ -239,10 +245,11 @@ final class HubRun {
                 this::activateForCaller, types.json());
         ChildObserver guardedObserver = new GuardedObserver(
                 new CallerContext(new GuardedObserver(observer), execution.propagateAuthentication()));
-        this.calls = new HubCalls(this.hubId, (this.workers != null) ? this.workers.routes(this.locator)
-                : new CallRoutes(self.id(), this.locator::recordOf, this.coordinator::members,
-                        () -> this.coordinator.quorum().held(), this.locator::read,
-                        (key) -> entityRequests().start(key), this.locator::activatingMember, this::isRejoining),
+        this.calls = new HubCalls(this.hubId,
+                (this.workers != null) ? this.workers.routes(this.locator)
+                        : new CallRoutes(self.id(), this.locator::recordOf, this.coordinator::members,
+                                () -> this.coordinator.quorum().held(), this.locator::read,
+                                (key) -> entityRequests().start(key), this.locator::activatingMember, this::holdsCalls),
                 incoming, cluster, this.executor, this.gate::requireCalls, guardedObserver, firstNumber,
                 execution.maxQueuedBytes());
         this.delivery = new MessageDelivery(self.id(), states, types.json(),
@@ -254,7 +261,9 @@ final class HubRun {
         // Use the cluster's time, because members compare each other's timestamps in
         // epochs and in the records of stopped children.
         MonotonicClock clock = new MonotonicClock(cluster.time());
-        this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration());
+        this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration(),
+                settings.lease().times().maxSuspension());
+        this.maxUnnoticed = settings.lease().removalTimeout().minus(settings.lease().duration().multipliedBy(2));
 
         checkpoints.onWritten((key) -> {
             this.notifications.written(key);
@@ -327,6 +336,15 @@ final class HubRun {
         return this.loop.isRejoining(now);
     }
 
+    /**
+     * Return whether calls wait on this member, because the others may have removed it
+     * and would not respond.
+     */
+    private boolean holdsCalls(long now) {
+        return isRejoining(now) || this.arbitrated && this.gate.isOpen()
+                && (!this.coordinator.quorum().held() || this.lease.hasBeenExpiredFor(this.maxUnnoticed, now));
+    }
+
     /** Return whether this member may activate entities and start schedules. */
     boolean isReady() {
         return this.gate.isOpen() && this.coordinator.quorum().held() && !isRejoining(System.nanoTime());
@@ -365,6 +383,9 @@ final class HubRun {
     }
 
     void post(CoordinatorInput signal) {
+        if (signal instanceof CoordinatorInput.Drain) {
+            this.voterFile.delete();
+        }
         if (this.workers == null) {
             this.loop.post(signal);
         }
@@ -388,6 +409,7 @@ final class HubRun {
             this.awaitingApplication.set(true);
             post(new CoordinatorInput.Cordon(true));
         }
+        post(new CoordinatorInput.CrashedPredecessors(this.voterFile.register()));
         this.gate.open();
         this.cluster.open(new ClusterEventDispatcher(this, this.maintenance, refreshes, this.callers));
         if (before != null) {

@@ -504,6 +504,30 @@ public final class LocalHub implements Hub {
         return isCallOnly() || this.run.coordinator().registry().synchronizer().hasScanned();
     }
 
+    /**
+     * Return whether this member has just started, and has to wait for the timeout of
+     * voters that it cannot find.
+     */
+    public boolean isAwaitingAbsentVoters() {
+        return this.run.coordinator().isAwaitingAbsentVoters();
+    }
+
+    /** Make a thread's requests wait for those voters, or pass {@code null} for none. */
+    public void setStartupThread(@Nullable Thread thread) {
+        this.run.gate().setStartupThread(thread);
+    }
+
+    /**
+     * Return a future that completes when the configured children and those of the
+     * sources have been started once, or when that has failed.
+     */
+    public CompletableFuture<?> declaredChildren() {
+        ChildSources sources = sources();
+        return (sources == null || isCallOnly()) ? CompletableFuture.allOf()
+                : CompletableFuture.allOf(sources.firstStart(), this.refreshes.refresh(() -> {
+                })).handle((_, _) -> true);
+    }
+
     /** Return whether this member only calls the children of other members. */
     public boolean isCallOnly() {
         return this.cluster.isCallOnly();

@@ -41,7 +41,8 @@ final class LoopQueue {
     }
 
     static boolean isVote(CoordinatorInput signal) {
-        return signal instanceof CoordinatorInput.Received(Message message) && VotingMessage.isUrgent(message);
+        return signal instanceof CoordinatorInput.ArbiterRead
+                || signal instanceof CoordinatorInput.Received(Message message) && VotingMessage.isUrgent(message);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.runtime.StartupWait;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,8 @@ final class RequestGate {
     private volatile boolean forwarding;
 
     private volatile @Nullable String endedBecause;
+
+    private volatile @Nullable Thread startupThread;
 
     /** Create a gate that is closed. */
     RequestGate(String hubId, MemberId self, HubCoordinator coordinator, boolean callOnly) {
@@ -131,7 +134,29 @@ final class RequestGate {
             .anyMatch((member) -> !member.isLeaving() && !member.id().equals(this.self));
     }
 
+    /**
+     * Make a thread wait for the first quorum, because a rejection would fail the
+     * application's startup. Pass {@code null} once the application has started.
+     */
+    void setStartupThread(@Nullable Thread thread) {
+        this.startupThread = thread;
+    }
+
+    private void awaitFirstQuorum() {
+        try (StartupWait _ = StartupWait.begin("until hub '" + this.hubId + "' has replaced its previous members")) {
+            while (this.open && !this.coordinator.quorum().held()) {
+                Thread.sleep(50);
+            }
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private void requireQuorum() {
+        if (Thread.currentThread() == this.startupThread && this.coordinator.isAwaitingAbsentVoters()) {
+            awaitFirstQuorum();
+        }
         if (this.coordinator.isRejectingRequests()) {
             throw new NoQuorumException(this.hubId, this.coordinator.quorum());
         }
@@ -148,7 +173,10 @@ final class RequestGate {
         // A leaving member can still call children, but only while another member remains
         // to run them.
         if (this.open || !this.callable || !hasRemainingMembers()) {
-            requireRequests();
+            requireOpen();
+            if (this.coordinator.isRejectingCalls()) {
+                requireQuorum();
+            }
         }
     }
 

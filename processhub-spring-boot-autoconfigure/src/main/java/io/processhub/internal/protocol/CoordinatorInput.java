@@ -9,7 +9,6 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.MemberId;
-import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -261,6 +260,28 @@ public sealed interface CoordinatorInput {
      */
     record ArbiterResponse(@Nullable ArbiterRecord arbiterRecord,
             @Nullable String failure) implements CoordinatorInput {
+    }
+
+    /**
+     * The outcome of {@link Effect.ReadArbiter}.
+     *
+     * @param arbiterRecord the current record, or {@code null} if there is none, the read
+     * failed, or the server is a replica
+     */
+    record ArbiterRead(@Nullable ArbiterRecord arbiterRecord) implements CoordinatorInput {
+
+    }
+
+    /**
+     * Names earlier members at this address and machine that ended without beginning to
+     * leave, and so cannot have {@linkplain VotingMessage.Resignation resigned}.
+     */
+    record CrashedPredecessors(List<MemberId> members) implements CoordinatorInput {
+
+        public CrashedPredecessors {
+            members = List.copyOf(members);
+        }
+
     }
 
     /** The process was paused for so long that the cluster may have removed it. */

@@ -13,7 +13,6 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
-import io.processhub.internal.coordination.HubCoordinator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +66,14 @@ public sealed interface Effect {
         public CallArbiter(long number, @Nullable VoterSet next, Duration timeout) {
             this(number, next, timeout, null);
         }
+
+    }
+
+    /**
+     * Read the arbiter's record without waiting for a {@link CallArbiter}. Results in
+     * {@link CoordinatorInput.ArbiterRead}.
+     */
+    record ReadArbiter() implements Effect {
 
     }
 
@@ -211,6 +218,16 @@ public sealed interface Effect {
 
     /** Remove a node from the cluster. The node may rejoin. */
     record RemoveNode(String node) implements Effect {
+    }
+
+    /** Stop listing a node that has removed this one, so that this node can rejoin. */
+    record ForgetNode(String node) implements Effect {
+
+    }
+
+    /** Specify what this node does while the cluster is split. */
+    record SetMergePreference(MergePreference preference) implements Effect {
+
     }
 
     /** Log a message at WARN level. */

@@ -30,6 +30,8 @@ public final class LocalMember {
 
     private final Sweeps sweeps = new Sweeps();
 
+    private final OwnPauses pauses = new OwnPauses();
+
     private Instant now = Instant.EPOCH;
 
     private long sequence;
@@ -105,7 +107,22 @@ public final class LocalMember {
     }
 
     public void setNow(Instant now) {
+        Instant due = this.timers.next();
+        if (due != null) {
+            this.pauses.observe(due.isAfter(this.now) ? due : this.now, now);
+        }
         this.now = now;
+    }
+
+    /** Return the time since an instant, without the pauses of this member. */
+    public Duration runningSince(Instant since) {
+        return this.pauses.runningTime(since, this.now);
+    }
+
+    /** Return whether this member has run for the given time since an instant. */
+    public boolean hasRunFor(Duration time, Instant since) {
+        return !since.isAfter(this.now.minus(time))
+                && runningSince(since.isAfter(Instant.EPOCH) ? since : Instant.EPOCH).compareTo(time) >= 0;
     }
 
     /** Return a sequence number for a request that is greater than all previous ones. */

@@ -88,20 +88,19 @@ public final class Rejoining {
         }
     }
 
-    /** End the wait if it is over, and return whether this call ended it. */
-    public boolean tryEnd(Instant now) {
+    /** End the wait if it is over. */
+    public void tryEnd(Instant now) {
         if (!this.pending) {
-            return false;
+            return;
         }
         if (now.isBefore(this.synchronizedAt) && !isStillInCluster() && !this.membership.self().isLeaving()) {
             if (now.isBefore(this.resumedAt.plus(TIMEOUT))) {
-                return false;
+                return;
             }
             this.warnings.accept("The other members were not found within " + TIMEOUT.toSeconds()
                     + " s after this member's pause. This member continues without them.");
         }
         this.pending = false;
-        return true;
     }
 
     /** A single reply is not enough, because its sender may have been paused too. */

@@ -41,9 +41,18 @@ public sealed interface VotingMessage extends Message {
      * @param base the version on which the changes are based, or -1 if they list all held
      * children
      * @param changes the epochs of the held children, with 0 for released ones
+     * @param lease the sender's lease duration, if it waits that long after evicting a
+     * member; earlier versions do not
+     * @param extension the longer lease that the sender needs because it is slow, or zero
      */
     record LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet voterSet,
-            long version, long base, Map<ChildKey, Long> changes) implements VotingMessage {
+            long version, long base, Map<ChildKey, Long> changes, @Nullable Duration lease,
+            Duration extension) implements VotingMessage {
+
+        public LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet voterSet,
+                long version, long base, Map<ChildKey, Long> changes) {
+            this(holder, replyTo, sequence, term, voterSet, version, base, changes, null, Duration.ZERO);
+        }
 
         public LeaseRequest {
             changes = copy(changes);
@@ -63,13 +72,16 @@ public sealed interface VotingMessage extends Message {
      * long, plus a margin for clock drift.
      * @param provisional whether the voter has recorded the request although it is still
      * reading the grants of the others
+     * @param extension the longer lease that the voter has promised, or zero. It is
+     * {@code null} unless the voter waits for its lease duration after evicting a member.
      */
     record LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
-            VoterStatus status, Duration lease, boolean provisional) implements VotingMessage {
+            VoterStatus status, Duration lease, boolean provisional,
+            @Nullable Duration extension) implements VotingMessage {
 
         public LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
                 VoterStatus status, Duration lease) {
-            this(voter, sequence, confirmed, contested, status, lease, false);
+            this(voter, sequence, confirmed, contested, status, lease, false, null);
         }
 
         public LeaseResponse {
@@ -173,12 +185,15 @@ public sealed interface VotingMessage extends Message {
      * @param floor the epoch at or below which the voter grants and confirms nothing,
      * because the voters that knew those grants may have been lost; 0 if there is no such
      * limit
+     * @param reservedMillis how long each slow or recently evicted member may still be
+     * active
      */
     record TableResponse(MemberId voter, long number, VoterStatus status, long floor, int part, int parts,
-            List<Grant> grants) implements VotingMessage {
+            List<Grant> grants, Map<MemberId, Long> reservedMillis) implements VotingMessage {
 
         public TableResponse {
             grants = List.copyOf(grants);
+            reservedMillis = copy(reservedMillis);
         }
     }
 
@@ -234,6 +249,16 @@ public sealed interface VotingMessage extends Message {
      * @param node the sender's node
      */
     record RemovalRequest(MemberId member, String node) implements VotingMessage {
+    }
+
+    /**
+     * Announces that a leaving voter will never write to the arbiter again, so that
+     * leases and grants no longer need its vote. The response is {@link Accepted}.
+     *
+     * @param voterSet the latest voter set that the sender knows
+     */
+    record Resignation(MemberId voter, String replyTo, VoterSet voterSet) implements VotingMessage {
+
     }
 
     /** Acknowledges that the sender has accepted the voter set with the given term. */

@@ -81,6 +81,12 @@ final class ArbiterLease {
         return normal && (!isShort(number) || isWithinShortTimeout(now));
     }
 
+    /** Return how much longer this member may vote under the given record. */
+    Duration remaining(long number, Instant now) {
+        Instant until = (isShort(number) && this.shortEnd.isBefore(this.end)) ? this.shortEnd : this.end;
+        return now.isBefore(until) ? Duration.between(now, until) : Duration.ZERO;
+    }
+
     private boolean isWithinShortTimeout(Instant now) {
         return now.isBefore(this.shortEnd);
     }

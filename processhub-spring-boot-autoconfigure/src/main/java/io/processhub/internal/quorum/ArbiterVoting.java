@@ -1,7 +1,13 @@
 package io.processhub.internal.quorum;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
+import io.processhub.MemberId;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
@@ -34,6 +40,9 @@ final class ArbiterVoting extends Voting {
     private Term established = Term.NONE;
 
     private Instant admittedAt = Instant.MAX;
+
+    /** The voters that have {@linkplain Resignations resigned}, possibly this member. */
+    private final Set<MemberId> resigned = new LinkedHashSet<>();
 
     /**
      * Create an instance that does not know a voter set yet.
@@ -76,6 +85,34 @@ final class ArbiterVoting extends Voting {
     }
 
     @Override
+    boolean isArbitrated() {
+        return true;
+    }
+
+    /** A longer lease must also expire before another member can replace the voters. */
+    @Override
+    Duration promise(Duration extension) {
+        return extension.isZero() ? extension : Collections.min(List.of(extension, LeaseTimes.MAX_EXTENSION,
+                this.arbiterLease.remaining(term().ballot(), member().now()).plus(this.times.duration())));
+    }
+
+    void resign(MemberId voter) {
+        this.resigned.add(voter);
+    }
+
+    boolean hasResigned(MemberId voter) {
+        return this.resigned.contains(voter);
+    }
+
+    /** Two voters that have resigned must not each continue without the other. */
+    @Override
+    List<String> waived() {
+        VoterSet present = voterSet();
+        return (present == null || this.resigned.isEmpty() || hasResigned(member().self())) ? List.of()
+                : this.resigned.stream().filter(present::hasVoter).map(MemberId::address).toList();
+    }
+
+    @Override
     boolean isBeyond(Term asked) {
         return term().isAfter(asked);
     }
@@ -95,6 +132,8 @@ final class ArbiterVoting extends Voting {
             this.onFloorRaised.run();
         }
         follow(later);
+        this.table.setVoters(LiveVoterSelector.voters(later).keySet(), member().now());
+        this.resigned.removeIf((voter) -> !later.hasVoter(voter) && !voter.equals(member().self()));
         if (later.voters().size() == 1) {
             // The wait of a lone voter must cover its provisional votes.
             this.admittedAt = member().now();

@@ -10,13 +10,11 @@ import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
-import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
-import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
@@ -34,12 +32,6 @@ final class Arbitration implements VoterSetManager {
 
     /** Number of times that voters confirm the record within the outage time. */
     private static final int CONFIRMATIONS = 10;
-
-    /**
-     * Delay before warning about unreachable voters. Members that start together, or that
-     * were briefly disconnected, find each other within this time.
-     */
-    private static final Duration WARNING_DELAY = Duration.ofSeconds(5);
 
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
 
@@ -69,7 +61,13 @@ final class Arbitration implements VoterSetManager {
 
     private final EvictedMembers evicted;
 
-    private final IdleRecordDetector idle;
+    private final VoterReplacement replacement;
+
+    private final ArbiterPoller poller;
+
+    private final Evictions evictions;
+
+    private final Resignations resignations;
 
     /** The request in flight, or {@code null} if there is none. */
     private @Nullable Request pending;
@@ -89,12 +87,6 @@ final class Arbitration implements VoterSetManager {
 
     private Instant nextRequestAt = Instant.MIN;
 
-    private Instant outsideSince = Instant.MAX;
-
-    private boolean forced;
-
-    private boolean warned;
-
     private volatile @Nullable String arbiterFailure;
 
     /**
@@ -113,8 +105,12 @@ final class Arbitration implements VoterSetManager {
         this.lease = lease;
         this.highestEpoch = highestEpoch;
         this.selector = new LiveVoterSelector(member, times, voting, lease, table, this::check);
-        this.evicted = new EvictedMembers(member, times, outage);
-        this.idle = new IdleRecordDetector(outage, arbiterLease.isShortWhenAlone());
+        this.evicted = new EvictedMembers(member, times, outage, lease);
+        this.replacement = new VoterReplacement(member, times, outage, voting, lease, this.selector,
+                arbiterLease.isShortWhenAlone());
+        this.poller = new ArbiterPoller(member, times, voting, lease);
+        this.evictions = new Evictions(member, times, lease);
+        this.resignations = new Resignations(member, times, voting, arbiterLease, lease);
     }
 
     private record Request(Effect.CallArbiter effect, Instant sentAt) {
@@ -137,17 +133,60 @@ final class Arbitration implements VoterSetManager {
     }
 
     @Override
+    public boolean isRemoved() {
+        return this.evictions.isRemoved();
+    }
+
+    @Override
+    public boolean isAwaitingAbsentVoters() {
+        return this.replacement.isAwaitingAbsentVoters();
+    }
+
+    @Override
+    public boolean isContested() {
+        VoterSet present = this.voting.voterSet();
+        return present != null && present.voters().size() > this.voting.voters().size()
+                && LiveVoterSelector.voters(present)
+                    .keySet()
+                    .stream()
+                    .anyMatch((voter) -> this.selector.hasLeft(voter) && !this.voting.hasResigned(voter));
+    }
+
+    Resignations resignations() {
+        return this.resignations;
+    }
+
+    void receive(CoordinatorInput.CrashedPredecessors crashed) {
+        this.replacement.setCrashedPredecessors(crashed.members());
+    }
+
+    /** Run the steps that are due at every renewal. */
+    void poll() {
+        this.poller.poll();
+        this.resignations.check();
+    }
+
+    void receive(CoordinatorInput.ArbiterRead read) {
+        Term before = this.voting.term();
+        this.poller.receive(read.arbiterRecord());
+        if (!before.equals(this.voting.term())) {
+            check();
+        }
+    }
+
+    @Override
     public void check() {
-        this.selector.detectPause();
         boolean inside = this.voting.isEstablished();
-        this.warned &= !inside;
-        this.outsideSince = inside ? Instant.MAX
-                : this.outsideSince.isBefore(this.member.now()) ? this.outsideSince : this.member.now();
+        this.replacement.update(inside);
+        if (!this.voting.mayVote()) {
+            this.selector.restartTimeouts();
+        }
         VoterSet present = this.voting.voterSet();
         if (present != null) {
             this.evicted.update(LiveVoterSelector.voters(present).keySet());
+            this.evictions.check(present);
         }
-        if (this.pending != null) {
+        if (this.pending != null || this.resignations.hasResigned()) {
             return;
         }
         if (this.lastResponseAt == null) {
@@ -162,7 +201,6 @@ final class Arbitration implements VoterSetManager {
     }
 
     private void actAsVoter(VoterSet present) {
-        this.forced = false;
         ArbiterRecord last = this.lastRecord;
         long number = (last == null) ? 0 : last.number();
         Term next = new Term(numberAfter(number), "", 0);
@@ -180,7 +218,13 @@ final class Arbitration implements VoterSetManager {
         // Promise the short timeout only if the arbiter has responded recently. A promise
         // cannot be ended while the database is down. A brief pause of one member would
         // then stop all children for the rest of the outage.
-        boolean promise = wantsShort && (isShort || !isOver(this.lastResponseAt, this.times.duration()));
+        boolean promise = wantsShort && (isShort || this.poller.isInSync());
+        if (LiveVoterSelector.voters(present)
+            .keySet()
+            .stream()
+            .anyMatch((voter) -> !voters.containsKey(voter) && !this.selector.isLeaving(voter))) {
+            this.resignations.evicting(Math.max(number, current));
+        }
         // Also rewrite the record if the arbiter has lost the latest one.
         if (number < current || !voters.equals(LiveVoterSelector.voters(present)) || (isShort && !wantsShort)) {
             sendRequest(new Effect.CallArbiter(number, VoterSet.arbitrated(next.ballot(), voters, present.floor()),
@@ -205,130 +249,34 @@ final class Arbitration implements VoterSetManager {
     }
 
     /**
-     * Return whether to confirm the record now. A member without a lease confirms more
-     * often, because it may have missed a new record. So does a member that may soon
-     * evict a voter, because it needs to know that the arbiter is up.
+     * Return whether to confirm the record now. A member whose reads fail or return an
+     * earlier record confirms more often, to learn why.
      */
     private boolean isDue(boolean isShort) {
-        if (isShort || this.selector.hasOverdueVoter()) {
+        if (isShort) {
             return isOver(this.confirmedAt, this.times.percent(45));
         }
         Duration interval = this.outage.dividedBy(CONFIRMATIONS);
         interval = (interval.compareTo(MAX_INTERVAL) < 0) ? interval : MAX_INTERVAL;
-        return isOver(this.confirmedAt, this.lease.isValid() ? interval : this.times.duration());
+        return isOver(this.confirmedAt,
+                (this.poller.isInSync() && this.voting.mayVote()) ? interval : this.times.duration());
     }
 
-    /**
-     * Decide whether this member, which is not a voter, replaces the voters. Normally it
-     * waits for the voters to add it. Voters that do not respond may still be active on
-     * another side of a partition. This member therefore replaces them only in the
-     * following cases, which rule that out:
-     * <ul>
-     * <li>All voters have left.</li>
-     * <li>One voter is known not to vote, because it is certainly down or is this member
-     * itself. The others have no quorum without it.</li>
-     * <li>The record has not been confirmed for longer than the voters may continue
-     * without the arbiter.</li>
-     * </ul>
-     */
     private void actAsNonVoter() {
+        if (isBackingOff()) {
+            return;
+        }
         ArbiterRecord last = this.lastRecord;
-        boolean vacant = last == null || last.voterSet().voters().isEmpty();
-        if (vacant && !this.forced && !hasMetAllNodes()) {
-            // They may be voters that a restored backup lacks. The turns begin once they
-            // are known.
-            this.outsideSince = this.member.now();
-            return;
+        switch (this.replacement.decide(last)) {
+            case WAIT -> {
+            }
+            case READ -> readSoon();
+            case REPLACE -> takeOver(last, null);
+            case REPLACE_IF_IDLE -> takeOver(last, Objects.requireNonNull(last).confirmedAt());
         }
-        if (!isTurn() || isBackingOff()) {
-            return;
-        }
-        if (!this.forced && knowsLaterVoters(last)) {
-            readSoon();
-        }
-        else if (last == null || vacant || this.forced) {
-            takeOver(last, null);
-        }
-        else if (isAnyVoterResponsive(last.voterSet())) {
-            readSoon();
-        }
-        else if (last.seen() && (last.voterSet().hasVoter(this.member.self()) || hasDeadVoter(last))) {
-            takeOver(last, null);
-        }
-        else if (this.idle.isExpired(this.member.now())) {
-            takeOver(last, last.confirmedAt());
-        }
-        else {
-            warnUnreachableVoters(last);
-            readSoon();
-        }
-    }
-
-    /**
-     * Return whether responsive voters use a later record, which they write again if the
-     * arbiter has lost it.
-     */
-    private boolean knowsLaterVoters(@Nullable ArbiterRecord last) {
-        VoterSet known = this.voting.voterSet();
-        return known != null && (last == null || known.term().isAfter(last.voterSet().term()))
-                && isAnyVoterResponsive(known);
-    }
-
-    private void warnUnreachableVoters(ArbiterRecord last) {
-        if (!this.warned && !last.voterSet().hasVoter(this.member.self())
-                && isOver(this.outsideSince, WARNING_DELAY.plus(last.timeout()))) {
-            this.warned = true;
-            this.member.warn("This member cannot reach any voter that the arbiter database lists: "
-                    + LiveVoterSelector.voters(last.voterSet()).keySet()
-                    + ". If they are running, check the network and whether another cluster shares the database."
-                    + " Children start here after those voters have left, or have been out of contact with the "
-                    + "database for " + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
-                    + " or after resetClusterSize is called.");
-        }
-    }
-
-    /**
-     * Return whether it is this member's turn to replace the voters. A member waits one
-     * lease duration for each older member, so that the oldest acts first.
-     */
-    private boolean isTurn() {
-        List<MemberId> staying = this.member.membership().staying().stream().map(Member::id).toList();
-        return isOver(this.outsideSince,
-                this.times.duration().multipliedBy(Math.max(0, staying.indexOf(this.member.self()))));
-    }
-
-    /**
-     * Return whether a voter has responded recently, or the voters have not had enough
-     * time to respond.
-     */
-    private boolean isAnyVoterResponsive(VoterSet voterSet) {
-        // A lone voter that reaches the arbiter confirms the record twice per lease
-        // duration.
-        boolean alone = this.arbiterLease.isShortWhenAlone() && this.member.membership().otherNodes().isEmpty();
-        Duration timeout = this.times.duration().multipliedBy(alone ? 1 : 2);
-        return !hasMetAllNodes() || !isOver(this.outsideSince, timeout) || LiveVoterSelector.voters(voterSet)
-            .keySet()
-            .stream()
-            .anyMatch((voter) -> !isOver(this.lease.lastResponse(voter), timeout) && !this.lease.isReading(voter));
-    }
-
-    private boolean hasMetAllNodes() {
-        return this.member.membership().knowsAllNodes()
-                || isOver(this.member.membership().lastArrival(), MembershipView.SILENCE);
-    }
-
-    /**
-     * Return whether a voter is certainly down. That is the case if this member runs at
-     * the voter's address on the same machine, and the record has not changed since this
-     * member first read it. The addresses of other members prove nothing: while this
-     * member is disconnected, it may still list a member that has since been replaced.
-     */
-    private boolean hasDeadVoter(ArbiterRecord last) {
-        return !this.idle.hasChanged() && this.selector.hasPredecessor(last.voterSet());
     }
 
     private void takeOver(@Nullable ArbiterRecord last, @Nullable Instant unlessConfirmedSince) {
-        this.forced = false;
         long number = (last == null) ? 0 : last.number();
         long next = numberAfter(number);
         SequencedMap<MemberId, Term> voters = new LinkedHashMap<>();
@@ -422,7 +370,7 @@ final class Arbitration implements VoterSetManager {
         long number = (last == null) ? 0 : last.number();
         this.lastResponseAt = request.sentAt();
         this.lastRecord = last;
-        this.idle.observe(last, request.sentAt(), this.member.now());
+        this.replacement.observe(last, request.sentAt());
         if (last != null) {
             adopt(last.voterSet());
         }
@@ -451,11 +399,11 @@ final class Arbitration implements VoterSetManager {
         if (this.arbiterFailure == null && this.voting.isEstablished()
                 && this.arbiterLease.isShort(this.voting.term().ballot())) {
             this.member.warn("The arbiter is unreachable (" + failure
-                    + "). Another member may take over, so children on this member will stop within "
+                    + "). Another member may take over, so children on this member are suspended within "
                     + this.arbiterLease.shortTimeout().toMillis() + " ms ("
                     + (this.arbiterLease.isShortWhenAlone() ? "processhub.partition-tolerance.database.lone-outage"
                             : "three times processhub.lease-duration")
-                    + ") and restart when the arbiter is reachable again.");
+                    + ") unless the arbiter can be read.");
         }
         else if (this.arbiterFailure == null) {
             this.member.warn("The arbiter is unreachable (" + failure + "). Connected members continue for up to "
@@ -477,6 +425,11 @@ final class Arbitration implements VoterSetManager {
     }
 
     @Override
+    public void receive(VotingMessage.Accepted accepted) {
+        this.resignations.receive(accepted);
+    }
+
+    @Override
     public void sendVoterSet(String node) {
         VoterSet present = this.voting.voterSet();
         if (present != null) {
@@ -487,7 +440,7 @@ final class Arbitration implements VoterSetManager {
     /** Treat all absent members as permanently lost. The given number is ignored. */
     @Override
     public void resize(int members) {
-        this.forced = true;
+        this.replacement.force();
     }
 
     /**
@@ -504,7 +457,8 @@ final class Arbitration implements VoterSetManager {
             .staying()
             .stream()
             .anyMatch((other) -> !other.id().equals(this.member.self()));
-        if (last == null || present == null || stay || !this.voting.isEstablished()) {
+        if (last == null || present == null || stay || !this.voting.isEstablished()
+                || this.resignations.hasResigned()) {
             return null;
         }
         if (present.term().isAfter(last.voterSet().term())) {

@@ -3,6 +3,7 @@ package io.processhub.internal.quorum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +33,14 @@ final class EvictedMembers {
 
     private final Map<MemberId, Instant> lastVoted = new LinkedHashMap<>();
 
+    private final Map<MemberId, Instant> lastResponse = new HashMap<>();
+
+    private final Lease lease;
+
     private List<MemberId> previousVoters = List.of();
 
-    EvictedMembers(LocalMember member, LeaseTimes times, Duration outage) {
+    EvictedMembers(LocalMember member, LeaseTimes times, Duration outage, Lease lease) {
+        this.lease = lease;
         this.member = member;
         this.times = times;
         this.outage = outage;
@@ -48,10 +54,12 @@ final class EvictedMembers {
         // from when this member noticed the eviction.
         this.previousVoters.forEach((voter) -> this.lastVoted.put(voter, now));
         voters.forEach((voter) -> this.lastVoted.put(voter, now));
+        voters.forEach((voter) -> this.lastResponse.put(voter, this.lease.lastResponse(voter)));
         this.previousVoters = List.copyOf(voters);
         this.lastVoted.entrySet()
             .removeIf((voter) -> voter.getKey().equals(this.member.self())
                     || directory.hasLeft(voter.getKey().address()) || now.isAfter(voter.getValue().plus(this.outage)));
+        this.lastResponse.keySet().retainAll(this.lastVoted.keySet());
     }
 
     /**
@@ -65,18 +73,20 @@ final class EvictedMembers {
             .stream()
             .filter((former) -> voters.stream().noneMatch((voter) -> voter.address().equals(former.getKey().address())))
             .anyMatch((former) -> this.member.now().isBefore(former.getValue().plus(window))
-                    && !hasCrashed(former.getKey(), former.getValue()));
+                    && !hasCrashed(former.getKey()));
     }
 
     /**
      * Return whether a former voter has probably crashed, which is assumed if the cluster
-     * removed it before or soon after its eviction. The connections of a crashed member
-     * close, so the cluster removes it much sooner than a member that is merely silent.
+     * removed it soon after its last response. The connections of a crashed member close,
+     * so the cluster removes it much sooner than a member that is merely silent.
      */
-    private boolean hasCrashed(MemberId former, Instant evictedAt) {
+    private boolean hasCrashed(MemberId former) {
         MembershipView directory = this.member.membership();
-        return !directory.isPresent(former)
-                && directory.departure(former).isBefore(evictedAt.plus(this.times.percent(50)));
+        return !directory.isPresent(former) && directory.departure(former)
+            .isBefore(this.lastResponse.getOrDefault(former, Instant.MIN)
+                .plus(this.times.contactInterval())
+                .plus(this.times.percent(200)));
     }
 
 }

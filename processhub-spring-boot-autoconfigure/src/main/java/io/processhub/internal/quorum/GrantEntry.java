@@ -32,6 +32,9 @@ final class GrantEntry {
 
     boolean free;
 
+    /** Whether the holder itself has requested the child for another member. */
+    boolean handedOver;
+
     GrantEntry(MemberId holder, long epoch, Instant since, @Nullable GrantEntry before) {
         this.holder = holder;
         this.epoch = epoch;
@@ -94,11 +97,19 @@ final class GrantEntry {
         }
     }
 
+    /** Record that a member hands the child over, here and in the replaced entries. */
+    void handOver(MemberId member) {
+        for (GrantEntry entry = this; entry != null; entry = entry.before) {
+            entry.handedOver |= entry.isOf(member);
+        }
+    }
+
     /**
      * Mark this entry as granted by a quorum, and discard the entries that it replaced.
      */
     void confirm() {
         this.firm = true;
+        this.handedOver = false;
         this.before = null;
     }
 

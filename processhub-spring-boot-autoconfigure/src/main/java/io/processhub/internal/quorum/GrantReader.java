@@ -83,6 +83,7 @@ final class GrantReader {
             return false;
         }
         this.table.merge(answer.grants(), this.member.now());
+        this.table.mergeReservations(answer.reservedMillis(), this.member.now());
         this.table.raiseFloor(answer.floor());
         Set<Integer> parts = this.partsRead.computeIfAbsent(
                 List.of(answer.voter(), answer.status().term(), answer.status().knowledge(), answer.parts()),

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * to other members once it has been silent for longer than
  * {@link LeaseTimes#reservationTimeout()}, but never earlier. The same applies between
  * {@linkplain GrantOverlaps overlapping} children.
+ * <p>
+ * Under an arbiter, a voter can renew its lease without sending a request. Its children
+ * are therefore reserved for as long as it is a voter, and for that timeout afterward.
  */
 public final class GrantTable {
 
@@ -36,6 +40,9 @@ public final class GrantTable {
     private final GrantOverlaps overlaps = new GrantOverlaps(this.entries);
 
     private long floor;
+
+    /** The members that the arbiter lists as voters. */
+    private Set<MemberId> voters = Set.of();
 
     GrantTable(Duration reservationTimeout) {
         this.reservationTimeout = reservationTimeout;
@@ -51,6 +58,15 @@ public final class GrantTable {
         private long version = -1;
 
         private Instant renewedAt = Instant.MIN;
+
+        /** Until when this voter reserves the confirmed grants of this slow member. */
+        private Instant extendedUntil = Instant.MIN;
+
+        /**
+         * Until when this member may be active under any grant, including those that this
+         * voter has only read from another one.
+         */
+        private Instant activeUntil = Instant.MIN;
 
         /**
          * Children that this member reports as its own, but that this voter reserves for
@@ -74,7 +90,8 @@ public final class GrantTable {
             request.grants().forEach((key, epoch) -> {
                 if (!grant(key, epoch, request, now)) {
                     long highest = Math.max(epochOf(key), this.overlaps.highestEpoch(key, request.holder()));
-                    long wait = Math.max(millisLeft(this.entries.get(key), now),
+                    GrantEntry entry = this.entries.get(key);
+                    long wait = Math.max(Math.max(millisLeft(entry, now), activeMillisLeft(entry, request, now)),
                             overlapMillisLeft(key, request.holder(), now));
                     refused.put(key, new VotingMessage.GrantRejection(Math.max(this.floor, highest), wait));
                 }
@@ -95,8 +112,12 @@ public final class GrantTable {
         boolean own = entry != null && !entry.free
                 && (entry.isOf(request.holder()) || entry.isOf(request.requester()) && epoch > entry.epoch);
         boolean open = entry == null || entry.free || own || millisLeft(entry, now) == 0;
-        if (!open || entry != null && !entry.allows(request.holder(), epoch)) {
+        if (!open || entry != null && !entry.allows(request.holder(), epoch)
+                || activeMillisLeft(entry, request, now) > 0) {
             return false;
+        }
+        if (entry != null && !request.requester().equals(request.holder())) {
+            entry.handOver(request.requester());
         }
         if (entry == null || entry.free || !entry.isOf(request.holder()) || entry.epoch != epoch) {
             put(key, withRequestSequence(request, new GrantEntry(request.holder(), epoch, now, entry)));
@@ -160,9 +181,78 @@ public final class GrantTable {
         if (entry == null || entry.free) {
             return 0;
         }
-        Instant lastSeen = (entry.held() != null) ? holder(entry.holder).renewedAt : entry.since;
-        Instant end = (entry.since.isAfter(lastSeen) ? entry.since : lastSeen).plus(this.reservationTimeout);
+        Holder holder = holder(entry.holder);
+        Instant end = later(entry.since.plus(this.reservationTimeout),
+                entry.handedOver ? Instant.MIN : holder.activeUntil);
+        if (entry.held() != null) {
+            Instant renewedAt = isVoter(entry.holder) ? now : holder.renewedAt;
+            end = later(end, later(renewedAt.plus(this.reservationTimeout), holder.extendedUntil));
+        }
+        return millisUntil(end, now);
+    }
+
+    private boolean isVoter(MemberId member) {
+        return this.voters.contains(member);
+    }
+
+    /**
+     * Return how long an evicted member may still run the child. Replaced entries count,
+     * because this voter may have tentatively granted a child that its holder denied.
+     */
+    private long activeMillisLeft(@Nullable GrantEntry top, VotingMessage.GrantRequest request, Instant now) {
+        long left = 0;
+        for (GrantEntry entry = top; entry != null; entry = entry.before) {
+            if (!entry.free && !entry.handedOver && !entry.isOf(request.holder()) && !entry.isOf(request.requester())) {
+                left = Math.max(left, millisUntil(holder(entry.holder).activeUntil, now));
+            }
+        }
+        return left;
+    }
+
+    private static long millisUntil(Instant end, Instant now) {
         return now.isBefore(end) ? Duration.between(now, end).toMillis() + 1 : 0;
+    }
+
+    private static Instant later(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
+    }
+
+    /**
+     * Follow the arbiter's voter set. A member that is no longer in it may have read the
+     * previous one just now.
+     */
+    void setVoters(Set<MemberId> next, Instant now) {
+        for (MemberId former : this.voters) {
+            if (!next.contains(former)) {
+                awaitEvicted(holder(former), now);
+            }
+        }
+        this.voters = new LinkedHashSet<>(next);
+    }
+
+    private void awaitEvicted(Holder holder, Instant now) {
+        holder.activeUntil = later(holder.activeUntil, later(now.plus(this.reservationTimeout), holder.extendedUntil));
+    }
+
+    /** Reserve a slow member's children for a longer lease. */
+    void extend(MemberId member, Duration lease, Instant now) {
+        Holder holder = holder(member);
+        holder.extendedUntil = later(holder.extendedUntil, now.plus(LeaseTimes.reservationFor(lease)));
+    }
+
+    /** Return how long the slow and the evicted members may still be active. */
+    Map<MemberId, Long> reservedMillis(Instant now) {
+        Map<MemberId, Long> reserved = new LinkedHashMap<>();
+        this.holders.forEach(
+                (id, holder) -> reserved.put(id, millisUntil(later(holder.activeUntil, holder.extendedUntil), now)));
+        reserved.values().removeIf((millis) -> millis == 0);
+        return reserved;
+    }
+
+    /** Honor the {@link #reservedMillis} of another voter. */
+    void mergeReservations(Map<MemberId, Long> reservedMillis, Instant now) {
+        reservedMillis.forEach((id, millis) -> holder(id).activeUntil = later(holder(id).activeUntil,
+                now.plus(LeaseTimes.reservationFor(Duration.ofMillis(millis)))));
     }
 
     /**
@@ -376,7 +466,8 @@ public final class GrantTable {
         Set<MemberId> needed = new HashSet<>();
         this.entries.values().forEach((entry) -> needed.add(entry.holder));
         this.holders.entrySet()
-            .removeIf((holder) -> !needed.contains(holder.getKey()) && holder.getValue().renewedAt.isBefore(before));
+            .removeIf((holder) -> !needed.contains(holder.getKey())
+                    && later(holder.getValue().renewedAt, holder.getValue().activeUntil).isBefore(before));
     }
 
     /**

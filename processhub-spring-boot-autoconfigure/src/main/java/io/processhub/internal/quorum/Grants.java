@@ -3,6 +3,7 @@ package io.processhub.internal.quorum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -78,6 +79,12 @@ public final class Grants {
      */
     private final Set<ChildKey> used = new HashSet<>();
 
+    /**
+     * How long a request waits for votes. Under an arbiter, it doubles while requests
+     * time out, because the slowest voter decides.
+     */
+    private Duration timeout;
+
     Grants(LocalMember member, LeaseTimes times, Voting voting, Lease lease, GrantTable table, GrantConsumer children) {
         this.table = table;
 
@@ -86,6 +93,7 @@ public final class Grants {
         this.voting = voting;
         this.lease = lease;
         this.children = children;
+        this.timeout = times.responseTimeout();
     }
 
     private record Handed(MemberId to, long epoch, Instant at) {
@@ -95,6 +103,8 @@ public final class Grants {
     private static final class GrantRound {
 
         private final Instant sentAt;
+
+        private final Duration timeout;
 
         private final Term term;
 
@@ -108,8 +118,9 @@ public final class Grants {
 
         private long maxWaitMillis;
 
-        GrantRound(Instant sentAt, Term term, MemberId holder, Map<ChildKey, Long> grants) {
+        GrantRound(Instant sentAt, Duration timeout, Term term, MemberId holder, Map<ChildKey, Long> grants) {
             this.sentAt = sentAt;
+            this.timeout = timeout;
             this.term = term;
             this.holder = holder;
             this.grants = new LinkedHashMap<>(grants);
@@ -278,21 +289,26 @@ public final class Grants {
         for (List<Map.Entry<ChildKey, Long>> chunk : Outbox.chunks(List.copyOf(grants.entrySet()))) {
             Map<ChildKey, Long> part = new LinkedHashMap<>();
             chunk.forEach((grant) -> part.put(grant.getKey(), grant.getValue()));
-            send(voterSet, new GrantRound(this.member.now(), voterSet.term(), holder, part));
+            send(voterSet, new GrantRound(this.member.now(), this.timeout, voterSet.term(), holder, part));
         }
     }
 
     private void send(VoterSet voterSet, GrantRound ask) {
         long sequence = this.member.nextSequence();
         this.open.put(sequence, ask);
+        this.voting.waived().forEach((voter) -> ask.votes.put(voter, true));
         this.inFlight.addAll(ask.grants.keySet());
         for (Member voter : this.voting.voters()) {
             this.member.send(voter.node(),
                     new VotingMessage.GrantRequest(this.member.self(), this.member.membership().self().node(), sequence,
                             voterSet.term(), voterSet, ask.holder, ask.grants));
         }
-        Duration answerTime = this.times.responseTimeout();
-        this.member.later(answerTime, () -> expire(sequence));
+        this.member.later(ask.timeout, () -> {
+            if (this.open.containsKey(sequence) && this.voting.isArbitrated()) {
+                this.timeout = Collections.min(List.of(ask.timeout.multipliedBy(2), this.times.longest()));
+            }
+            expire(sequence);
+        });
     }
 
     void receive(VotingMessage.GrantResponse answer) {
@@ -315,7 +331,7 @@ public final class Grants {
     }
 
     private boolean isLate(GrantRound ask) {
-        return this.member.now().isAfter(ask.sentAt.plus(this.times.responseTimeout()));
+        return this.member.now().isAfter(ask.sentAt.plus(ask.timeout));
     }
 
     private void count(long sequence, GrantRound ask, VoterSet voterSet) {
@@ -339,6 +355,9 @@ public final class Grants {
         withdrawAndRetry(sequence, ask, refused, retryDelay(ask));
         if (this.voting.voters().stream().allMatch((voter) -> ask.votes.containsKey(voter.id().address()))) {
             withdrawAndRetry(sequence, ask, undecided, splitVoteDelay());
+        }
+        if (!granted.isEmpty() && this.member.now().isBefore(ask.sentAt.plus(this.times.interval()))) {
+            this.timeout = this.times.responseTimeout();
         }
         if (ask.grants.isEmpty()) {
             this.open.remove(sequence);

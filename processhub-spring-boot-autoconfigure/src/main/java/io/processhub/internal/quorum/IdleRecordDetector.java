@@ -27,6 +27,8 @@ final class IdleRecordDetector {
 
     private Duration ageAtFirstRead = Duration.ZERO;
 
+    private Instant seenSince = Instant.MAX;
+
     private boolean started;
 
     private boolean changed;
@@ -45,6 +47,9 @@ final class IdleRecordDetector {
             this.changed = this.started;
             this.ageAtFirstRead = (arbiterRecord == null || this.started) ? Duration.ZERO : age(arbiterRecord, sentAt);
         }
+        if (arbiterRecord == null || before == null || arbiterRecord.number() != before.number() || !before.seen()) {
+            this.seenSince = now;
+        }
         this.started = true;
         this.last = arbiterRecord;
     }
@@ -58,6 +63,11 @@ final class IdleRecordDetector {
         Instant earlier = sentAt.isBefore(arbiterRecord.readAt()) ? sentAt : arbiterRecord.readAt();
         return earlier.isAfter(arbiterRecord.confirmedAt()) ? Duration.between(arbiterRecord.confirmedAt(), earlier)
                 : Duration.ZERO;
+    }
+
+    /** Return when this member first read the record as confirmed, if it is confirmed. */
+    Instant seenSince() {
+        return this.seenSince;
     }
 
     /**

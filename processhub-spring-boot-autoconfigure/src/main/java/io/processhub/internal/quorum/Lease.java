@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -28,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  * renewal from the voters. The lease expires one lease duration after the member
  * <em>sent</em> the newest request that a quorum has confirmed. Children that were added
  * after that request are not covered yet.
+ * <p>
+ * Under an arbiter, a voter also renews its lease by {@linkplain ArbiterPoller reading}
+ * that it is still a voter, and a slow member obtains a {@linkplain LeaseExtension
+ * longer} one from the voters.
  */
 public final class Lease {
 
@@ -49,7 +54,20 @@ public final class Lease {
      */
     private final Map<ChildKey, Instant> limits = new LinkedHashMap<>();
 
+    private final LeaseExtension extension;
+
     private long covered;
+
+    /** The voter set that confirmed the last request. */
+    private Term confirmedIn = Term.NONE;
+
+    private Instant requestedAt = Instant.MIN;
+
+    /** A request that is sent at this time or later has to be confirmed. */
+    private Instant confirmationDue = Instant.MIN;
+
+    /** When this member sent the last read of the arbiter that renewed the lease. */
+    private Instant readAt = Instant.MIN;
 
     private Instant until = Instant.MIN;
 
@@ -66,6 +84,7 @@ public final class Lease {
         this.member = member;
         this.times = times;
         this.voting = voting;
+        this.extension = new LeaseExtension(times);
     }
 
     /**
@@ -73,7 +92,7 @@ public final class Lease {
      * confirmers are the voters whose votes are not provisional.
      */
     private record Round(Instant sentAt, long version, Term term, Map<String, Duration> votes,
-            Map<ChildKey, Integer> contested, Set<MemberId> confirmers) {
+            Map<ChildKey, Integer> contested, Set<MemberId> confirmers, List<Duration> extensions) {
     }
 
     /** Return whether all connected voters have voted under the given voter set. */
@@ -115,8 +134,17 @@ public final class Lease {
     }
 
     /** Return when this member sent the last request that a quorum confirmed. */
-    public Instant confirmedAt() {
+    Instant confirmedAt() {
         return this.confirmedAt;
+    }
+
+    /**
+     * Return whether a quorum has confirmed a request that was sent at the given time or
+     * later. If not, the next renewal asks the voters.
+     */
+    public boolean isConfirmedSince(Instant time) {
+        this.confirmationDue = time.isAfter(this.confirmationDue) ? time : this.confirmationDue;
+        return !this.confirmedAt.isBefore(time);
     }
 
     /**
@@ -129,6 +157,22 @@ public final class Lease {
 
     boolean isValid() {
         return this.member.now().isBefore(this.until);
+    }
+
+    /** Return whether a voter has a version that waits after evicting a member. */
+    boolean awaitsEvicted(MemberId voter) {
+        Peer peer = this.peers.get(voter);
+        return peer != null && peer.awaitsEvicted;
+    }
+
+    /** Learn a member's lease duration from its request, before it becomes a voter. */
+    void observe(VotingMessage.LeaseRequest request) {
+        Duration lease = request.lease();
+        if (lease != null && this.voting.isArbitrated()) {
+            Peer peer = this.peers.computeIfAbsent(request.holder(), (id) -> new Peer());
+            peer.lease = lease;
+            peer.awaitsEvicted = true;
+        }
     }
 
     /** Return whether a voter last responded that it is still reading the grants. */
@@ -165,17 +209,22 @@ public final class Lease {
         return this.holdings.keys();
     }
 
+    boolean holdsNothing() {
+        return this.holdings.size() == 0;
+    }
+
     /** Return whether the lease is valid and covers a child. */
     boolean covers(ChildKey key) {
         return this.holdings.hadAt(key, this.covered) && !this.limits.containsKey(key) && isValid();
     }
 
     /**
-     * Return the addresses of the voters that have responded within the last lease
-     * duration.
+     * Return the addresses of the voters that have responded recently.
      */
     List<String> responsiveVoters() {
-        Instant since = this.member.now().minus(this.times.duration());
+        Instant since = this.member.now()
+            .minus(this.times.duration())
+            .minus(this.voting.isArbitrated() ? this.times.contactInterval() : Duration.ZERO);
         List<String> addresses = new ArrayList<>();
         for (Member voter : this.voting.voters()) {
             if (voter.id().equals(this.member.self()) || lastResponse(voter.id()).isAfter(since)) {
@@ -233,11 +282,64 @@ public final class Lease {
         // When the sides of a partition merge, members are unlisted until they have sent
         // a new hello message.
         Instant lately = this.member.now().minus(this.times.duration());
+        VoterSet voterSet = this.voting.voterSet();
         this.peers.entrySet()
             .removeIf((peer) -> !this.member.membership().isPresent(peer.getKey())
-                    && !peer.getValue().respondedAt.isAfter(lately));
+                    && !peer.getValue().respondedAt.isAfter(lately)
+                    && (voterSet == null || !voterSet.isArbitrated() || !voterSet.hasVoter(peer.getKey())));
         this.peers.values().forEach((peer) -> peer.repeated = false);
-        requestRenewal();
+        if (!isAtRest()) {
+            requestRenewal();
+        }
+    }
+
+    /**
+     * Return whether the voters need no request now, because the arbiter renews the lease
+     * and they have confirmed everything.
+     */
+    private boolean isAtRest() {
+        Instant now = this.member.now();
+        return this.readAt.isAfter(now.minus(this.times.percent(45))) && this.covered == this.holdings.version()
+                && this.limits.isEmpty() && this.confirmedIn.equals(this.voting.term())
+                && !this.confirmedAt.isBefore(this.confirmationDue) && this.confirmedAt.equals(this.requestedAt)
+                && this.requestedAt.isAfter(now.minus(this.times.contactInterval()).plus(this.times.percent(10)));
+    }
+
+    /**
+     * Renew the lease because the arbiter still had the current voter set when a read was
+     * sent. An eviction must follow that read, and every voter then waits for a lease
+     * duration.
+     */
+    void renewFromArbiter(Instant sentAt) {
+        VoterSet voterSet = this.voting.voterSet();
+        Term admission = (voterSet != null) ? voterSet.admission(this.member.self()) : null;
+        if (voterSet == null || admission == null || !isConfirmedAsVoter(admission) || !allAwaitEvicted(voterSet)) {
+            return;
+        }
+        this.readAt = sentAt;
+        this.extension.renewed(sentAt, this.member.now());
+        extendTo(sentAt.plus(shortest(LiveVoterSelector.voters(voterSet)
+            .keySet()
+            .stream()
+            .map((voter) -> Objects.requireNonNull(this.peers.get(voter)).lease)
+            .toList())));
+    }
+
+    /** Until then, other members may have taken children without this member knowing. */
+    private boolean isConfirmedAsVoter(Term admission) {
+        return !admission.isAfter(this.confirmedIn);
+    }
+
+    boolean allAwaitEvicted(VoterSet voterSet) {
+        return LiveVoterSelector.voters(voterSet).keySet().stream().allMatch(this::awaitsEvicted);
+    }
+
+    private void extendTo(Instant end) {
+        if (!end.isBefore(this.until)) {
+            this.validSince = isValid() ? this.validSince : this.member.now();
+            this.until = end;
+            this.member.outbox().add(new Effect.Renewed(end));
+        }
     }
 
     private void requestRenewal() {
@@ -246,14 +348,20 @@ public final class Lease {
         this.rounds.values().removeIf(this::isLate);
         if (voterSet != null) {
             long sequence = this.member.nextSequence();
-            this.rounds.put(sequence, new Round(this.member.now(), this.holdings.version(), voterSet.term(),
-                    new HashMap<>(), new HashMap<>(), new HashSet<>()));
+            Round round = new Round(this.member.now(), this.holdings.version(), voterSet.term(), new HashMap<>(),
+                    new HashMap<>(), new HashSet<>(), new ArrayList<>());
+            this.voting.waived().forEach((voter) -> round.votes().put(voter, LeaseTimes.MAX_DURATION));
+            this.rounds.put(sequence, round);
+            this.requestedAt = this.member.now();
             this.voting.voters().forEach((voter) -> send(voter, sequence, voterSet));
         }
     }
 
+    /** Under an arbiter, a late response still shows that a longer lease is needed. */
     private boolean isLate(Round round) {
-        return this.member.now().isAfter(round.sentAt().plus(this.times.responseTimeout()));
+        return this.member.now()
+            .isAfter(round.sentAt()
+                .plus(this.voting.isArbitrated() ? this.times.longest() : this.times.responseTimeout()));
     }
 
     private void send(Member voter, long sequence, VoterSet voterSet) {
@@ -261,9 +369,12 @@ public final class Lease {
         long base = peer.cursor.nextBase(this.holdings, sequence);
         Map<ChildKey, Long> changes = (base < 0) ? this.holdings.all() : this.holdings.since(base);
         boolean known = peer.term.equals(voterSet.term());
+        peer.askedAt = Objects.requireNonNullElse(peer.askedAt, this.member.now());
         this.member.send(voter.node(),
                 new VotingMessage.LeaseRequest(this.member.self(), this.member.membership().self().node(), sequence,
-                        voterSet.term(), known ? null : voterSet, this.holdings.version(), base, changes));
+                        voterSet.term(), known ? null : voterSet, this.holdings.version(), base, changes,
+                        this.voting.isArbitrated() ? this.times.duration() : null,
+                        this.extension.wanted(this.member.now())));
     }
 
     void receive(VotingMessage.LeaseResponse answer) {
@@ -282,13 +393,17 @@ public final class Lease {
             round.confirmers().add(answer.voter());
         }
         round.votes().put(answer.voter().address(), answer.lease());
+        round.extensions().add(Objects.requireNonNullElse(answer.extension(), Duration.ZERO));
         answer.contested().keySet().forEach((key) -> round.contested().merge(key, 1, Integer::sum));
         count(round);
     }
 
     private void lastResponse(Peer peer, VotingMessage.LeaseResponse answer, @Nullable Round round) {
+        logSilence(answer.voter(), peer);
         peer.respondedAt = this.member.now();
+        peer.askedAt = null;
         peer.lease = answer.lease();
+        peer.awaitsEvicted = answer.extension() != null;
         peer.provisional = answer.provisional();
         peer.term = answer.status().term();
         if (answer.status().knowledge() == VotingMessage.Knowledge.ALL) {
@@ -302,6 +417,17 @@ public final class Lease {
                     || lacksBase(answer.status(), round) && peer.cursor.rewind(answer.sequence());
             this.urgent |= curable && !peer.repeated;
             peer.repeated |= curable;
+        }
+    }
+
+    private void logSilence(MemberId voter, Peer peer) {
+        Instant askedAt = peer.askedAt;
+        VoterSet present = this.voting.voterSet();
+        if (askedAt != null && present != null && present.hasVoter(this.member.self())
+                && !voter.equals(this.member.self()) && !peer.confirmedIn.equals(Term.NONE)
+                && this.member.hasRunFor(this.times.percent(150), askedAt)) {
+            this.member.info(String.format(Locale.ROOT, "Member %s responds again after a silence of %.1f s.", voter,
+                    this.member.runningSince(askedAt).toMillis() / 1000.0));
         }
     }
 
@@ -322,15 +448,17 @@ public final class Lease {
         }
         this.patientUntil = null;
 
-        Instant before = this.until;
         Instant end = endOf(round);
-        if (!end.isBefore(this.until)) {
-            this.validSince = isValid() ? this.validSince : this.member.now();
-            this.until = end;
+        // Under an arbiter, the lease may already last longer for another reason.
+        if (this.voting.isArbitrated() ? !round.sentAt().isBefore(this.confirmedAt) : !end.isBefore(this.until)) {
             this.confirmedAt = round.sentAt();
-            limit(round, votes - voterSet.quorum(), before);
+            this.confirmedIn = round.term();
+            limit(round, votes - voterSet.quorum(), this.until);
             cover(round.version());
-            this.member.outbox().add(new Effect.Renewed(end));
+            extendTo(end);
+            if (this.voting.isArbitrated()) {
+                this.extension.renewed(round.sentAt(), this.member.now());
+            }
         }
     }
 
@@ -357,7 +485,8 @@ public final class Lease {
      * it grants a child to another member.
      */
     private Instant endOf(Round round) {
-        return round.sentAt().plus(shortest(round.votes().values()));
+        return round.sentAt()
+            .plus(Collections.max(List.of(shortest(round.votes().values()), Collections.min(round.extensions()))));
     }
 
     /**
@@ -379,7 +508,7 @@ public final class Lease {
 
     /** Return the interval between two renewal requests. */
     Duration interval() {
-        return new LeaseTimes(shortest(List.of())).interval();
+        return new LeaseTimes(shortest(List.of()), this.times.removalTimeout()).interval();
     }
 
     /**

@@ -8,8 +8,15 @@ import java.time.Duration;
  *
  * @param duration how long a confirmed lease is valid, measured from when the request was
  * sent
+ * @param removalTimeout the time without contact after which a member is considered lost
  */
-public record LeaseTimes(Duration duration) {
+public record LeaseTimes(Duration duration, Duration removalTimeout) {
+
+    /**
+     * The longest lease that a slow member can obtain beyond its setting. It is the same
+     * on all members, so that one that replaces the voters knows how long to wait.
+     */
+    static final Duration MAX_EXTENSION = Duration.ofSeconds(4);
 
     /** The maximum lease duration. */
     public static final Duration MAX_DURATION = Duration.ofMinutes(1);
@@ -20,7 +27,32 @@ public record LeaseTimes(Duration duration) {
      * margin.
      */
     public Duration reservationTimeout() {
-        return percent(103).plusMillis(20);
+        return reservationFor(this.duration);
+    }
+
+    /** Return how long a voter must wait for a lease of the given length to expire. */
+    static Duration reservationFor(Duration lease) {
+        return Duration.ofNanos(lease.toNanos() * 103 / 100).plusMillis(20);
+    }
+
+    /** Return the longest lease that this member requests while it is slow. */
+    Duration longest() {
+        return Duration
+            .ofNanos(Math.max(this.duration.toNanos(), Math.min(4 * this.duration.toNanos(), MAX_EXTENSION.toNanos())));
+    }
+
+    /**
+     * Return the interval between two requests to the voters while the arbiter renews the
+     * lease. These requests only show which voters are responsive.
+     */
+    public Duration contactInterval() {
+        return Duration
+            .ofNanos(Math.clamp(this.removalTimeout.toNanos() / 8, interval().toNanos(), this.duration.toNanos()));
+    }
+
+    /** Return the longest time for which children wait for an expired lease. */
+    public Duration maxSuspension() {
+        return this.removalTimeout.plus(percent(300));
     }
 
     /** Return the interval between two lease renewals. */
@@ -34,8 +66,8 @@ public record LeaseTimes(Duration duration) {
     }
 
     /**
-     * Return how long a member waits before it stops its children once its lease has
-     * expired. After a pause of the member, {@link #resumeGrace()} applies.
+     * Return how long a member continues to make decisions once its lease has expired,
+     * and keeps its children if too few voters are connected.
      */
     Duration grace() {
         return percent(15);

@@ -8,9 +8,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.processhub.Member;
@@ -21,37 +20,12 @@ import io.processhub.internal.protocol.VoterSet;
 
 /**
  * Selects the next voter set when an arbiter is used: the members that are connected and
- * respond. A silent voter is evicted late enough to tolerate a pause shorter than the
- * lease duration. It is evicted early enough that the others need not stop their children
- * ({@link QuorumStatus}). In a partition, the side with fewer voters waits longer before
- * it calls the arbiter, so that it loses if both sides can reach the arbiter.
+ * respond. A voter whose connections have closed is evicted at once, and a silent one
+ * after {@link LeaseTimes#removalTimeout()}. Neither affects safety. In a partition, the
+ * side with fewer voters waits longer before it calls the arbiter, so that it loses if
+ * both sides can reach the arbiter.
  */
 final class LiveVoterSelector {
-
-    /**
-     * How long a voter may be silent before it is evicted, as a percentage of the lease
-     * duration. The smaller side of a partition uses {@link #MINORITY_EVICTION_PERCENT}
-     * instead. The two differ by more than the renewal interval, because one side may
-     * have received its last response that much later than the other.
-     */
-    private static final int EVICTION_PERCENT = 130;
-
-    private static final int MINORITY_EVICTION_PERCENT = 160;
-
-    /**
-     * How long a voter takes to miss two lease requests, as a percentage of the lease
-     * duration.
-     */
-    private static final int OVERDUE = 65;
-
-    /**
-     * How recently a voter must have responded to count as being on this side of a
-     * partition, as a percentage of the lease duration. Links do not all fail at the same
-     * moment, so some voters on the other side may respond one more time. The value is
-     * therefore more than the renewal interval, but less than {@link #EVICTION_PERCENT}
-     * minus that interval.
-     */
-    private static final int RECENT_PERCENT = 35;
 
     /**
      * Number of lease durations before a member is added again if it was evicted without
@@ -79,13 +53,22 @@ final class LiveVoterSelector {
 
     private final Map<MemberId, Instant> notBefore = new HashMap<>();
 
-    /**
-     * How far each recent periodic check ran behind schedule, by the time of the check.
-     * Such a delay means that this member was paused.
-     */
-    private final NavigableMap<Instant, Duration> delays = new TreeMap<>();
+    /** How long a voter may be silent before it is evicted. */
+    private final Duration timeout;
 
-    private Instant lastCheck = Instant.MIN;
+    /**
+     * The same on the smaller side of a partition. The two differ by more than the
+     * interval between requests, because one side may have received its last response
+     * that much later than the other.
+     */
+    private final Duration minorityTimeout;
+
+    /**
+     * How recently a voter must have responded to count as being on this side of a
+     * partition. Links do not all fail at the same moment, so this is well below the
+     * timeout.
+     */
+    private final Duration recently;
 
     /**
      * Time of the check that is already scheduled. Each check can schedule another one,
@@ -93,8 +76,8 @@ final class LiveVoterSelector {
      */
     private Instant nextCheck = Instant.MIN;
 
-    /** When this member last resumed from a pause. */
-    private Instant awakeSince = Instant.MIN;
+    /** Silence counts from this time at the earliest. */
+    private Instant countingSince = Instant.MIN;
 
     /** Until when this member considers itself to be on the side with fewer voters. */
     private Instant outnumberedUntil = Instant.MIN;
@@ -111,20 +94,17 @@ final class LiveVoterSelector {
         this.lease = lease;
         this.table = table;
         this.arbitration = arbitration;
+        this.timeout = times.removalTimeout();
+        this.minorityTimeout = this.timeout.plus(times.contactInterval()).plus(times.percent(30));
+        this.recently = this.timeout.dividedBy(2);
     }
 
-    /** Detect pauses of this member. Must be called periodically. */
-    void detectPause() {
-        Instant now = this.member.now();
-        Instant due = this.lastCheck.plus(this.times.interval());
-        if (this.lastCheck.isBefore(now.minus(this.times.percent(50)))) {
-            this.awakeSince = now;
-        }
-        else if (now.isAfter(due)) {
-            this.delays.put(now, Duration.between(due, now));
-        }
-        this.delays.headMap(now.minus(this.times.percent(2 * MINORITY_EVICTION_PERCENT))).clear();
-        this.lastCheck = now;
+    /**
+     * Restart the timeouts because this member cannot vote. The others probably cannot
+     * either, and do not respond for that reason.
+     */
+    void restartTimeouts() {
+        this.countingSince = this.member.now();
     }
 
     /**
@@ -135,9 +115,9 @@ final class LiveVoterSelector {
         SequencedMap<MemberId, Term> voters = voters(present);
         List<MemberId> answering = voters.keySet()
             .stream()
-            .filter((voter) -> !hasLeft(voter) && !isSilent(voter, EVICTION_PERCENT))
+            .filter((voter) -> !hasLeft(voter) && !isSilent(voter, this.timeout))
             .toList();
-        boolean first = 2 * answering.stream().filter((voter) -> !isSilent(voter, RECENT_PERCENT)).count() >= voters
+        boolean first = 2 * answering.stream().filter((voter) -> !isSilent(voter, this.recently)).count() >= voters
             .size();
         if (!first) {
             this.outnumberedUntil = this.member.now().plus(this.times.duration());
@@ -145,8 +125,8 @@ final class LiveVoterSelector {
         boolean confirmed = 2 * answering.stream().filter(this::hasRespondedSinceDeparture).count() >= voters.size();
         SequencedMap<MemberId, Term> chosen = new LinkedHashMap<>();
         voters.forEach((voter, letIn) -> {
-            if (!(confirmed && hasLeft(voter))
-                    && !isSilent(voter, first ? EVICTION_PERCENT : MINORITY_EVICTION_PERCENT)) {
+            if (!(hasLeft(voter) && (confirmed || hasLargerSideHadTime()))
+                    && !isSilent(voter, first ? this.timeout : this.minorityTimeout)) {
                 chosen.put(voter, letIn);
             }
             else if (!this.lease.hasConfirmed(voter, letIn)) {
@@ -175,8 +155,7 @@ final class LiveVoterSelector {
         Instant soon = now.plus(this.times.interval());
         voters.stream()
             .filter((voter) -> !voter.equals(this.member.self()))
-            .flatMap((voter) -> Stream.of(timesOutAt(voter, EVICTION_PERCENT),
-                    timesOutAt(voter, MINORITY_EVICTION_PERCENT)))
+            .flatMap((voter) -> Stream.of(timesOutAt(voter, this.timeout), timesOutAt(voter, this.minorityTimeout)))
             .filter((end) -> end.isAfter(now) && end.isBefore(soon))
             .min(Comparator.naturalOrder())
             .filter((end) -> !this.nextCheck.isAfter(now) || end.isBefore(this.nextCheck))
@@ -198,14 +177,15 @@ final class LiveVoterSelector {
     }
 
     /**
-     * Return whether another voter has the same address and machine as this member. That
-     * voter must be down, because two members cannot run there at the same time.
+     * Return the other voter that has the same address and machine as this member. It
+     * must be down, because two members cannot run there at the same time.
      */
-    boolean hasPredecessor(VoterSet voterSet) {
+    Optional<MemberId> predecessor(VoterSet voterSet) {
         MemberId self = this.member.self();
         return voters(voterSet).keySet()
             .stream()
-            .anyMatch((voter) -> !voter.equals(self) && place(voter).equals(place(self)));
+            .filter((voter) -> !voter.equals(self) && place(voter).equals(place(self)))
+            .findFirst();
     }
 
     /**
@@ -228,46 +208,38 @@ final class LiveVoterSelector {
                 || this.lease.lastResponse(voter).isAfter(this.member.membership().lastDeparture());
     }
 
+    /** Return whether a larger side that also saw the connections close has acted. */
+    private boolean hasLargerSideHadTime() {
+        return this.member.hasRunFor(this.times.percent(160), this.member.membership().lastDeparture());
+    }
+
     /** Return whether a voter has left or is silent, and has not been evicted yet. */
     boolean hasLostVoter() {
         VoterSet present = this.voting.voterSet();
         return present != null && voters(present).keySet()
             .stream()
-            .anyMatch((voter) -> hasLeft(voter) || isSilent(voter, EVICTION_PERCENT));
-    }
-
-    /**
-     * Return whether a voter has missed two lease requests, so that it may have to be
-     * evicted soon.
-     */
-    boolean hasOverdueVoter() {
-        VoterSet present = this.voting.voterSet();
-        return present != null && voters(present).keySet().stream().anyMatch((voter) -> isSilent(voter, OVERDUE));
+            .anyMatch((voter) -> hasLeft(voter) || isSilent(voter, this.timeout));
     }
 
     /**
      * Return whether the cluster has removed a voter, so that its connections are closed.
      */
-    private boolean hasLeft(MemberId voter) {
+    boolean hasLeft(MemberId voter) {
         return !this.member.membership().departedOf(List.of(voter)).isEmpty();
     }
 
-    private boolean isSilent(MemberId voter, int percent) {
-        return !voter.equals(this.member.self()) && !this.member.now().isBefore(timesOutAt(voter, percent));
+    private boolean isSilent(MemberId voter, Duration silence) {
+        return !voter.equals(this.member.self()) && !this.member.now().isBefore(timesOutAt(voter, silence));
     }
 
-    private Instant timesOutAt(MemberId voter, int percent) {
-        Instant lastSeen = later(this.lease.lastResponse(voter), this.awakeSince);
+    private Instant timesOutAt(MemberId voter, Duration silence) {
+        Instant lastSeen = later(this.lease.lastResponse(voter), this.countingSince);
         // After the voter set changes, the smaller side of a partition restarts this
-        // timeout. The larger side must not, or its lease would expire before it has
-        // evicted the remaining voters.
+        // timeout. The larger side must not, or it would evict the remaining voters late.
         Instant ruled = this.voting.adoptedAt();
         boolean restart = lastSeen.isBefore(ruled) && (isOutnumbered() || !hasVotedWithThis(voter));
         Instant since = restart ? ruled : lastSeen;
-        // Extend the timeout by this member's own pauses, during which it neither sent
-        // requests nor read responses.
-        Duration paused = this.delays.tailMap(since, false).values().stream().reduce(Duration.ZERO, Duration::plus);
-        return since.plus(this.times.percent(percent)).plus(paused);
+        return this.member.now().plus(silence).minus(this.member.runningSince(since));
     }
 
     private boolean isOutnumbered() {
@@ -301,7 +273,7 @@ final class LiveVoterSelector {
             .equals(this.member.self());
     }
 
-    private boolean isLeaving(MemberId voter) {
+    boolean isLeaving(MemberId voter) {
         return voter.equals(this.member.self()) ? this.member.isDraining()
                 : this.member.membership().hasLeft(voter.address());
     }

@@ -19,10 +19,13 @@ import io.processhub.internal.protocol.VotingMessage;
 final class PartialPartition {
 
     /**
-     * How long a member that has lost its quorum waits before it requests removal.
-     * Roughly the cluster's heartbeat timeout.
+     * How long a member that has lost its quorum waits before it requests removal. It has
+     * already waited for the silent voters by then.
      */
-    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** How long the oldest member must have had a quorum to remove another one. */
+    private static final Duration MIN_HELD = Duration.ofSeconds(4);
 
     /**
      * Replaces {@link #TIMEOUT} after nodes have joined or left, while they are still
@@ -59,15 +62,15 @@ final class PartialPartition {
         boolean missing = this.quorums.isMissing();
         // Restart the timeout if this member was paused, because missing responses then
         // do not indicate a partition.
-        boolean slept = isOver(this.lastCheck, TIMEOUT.dividedBy(2));
+        boolean slept = isOver(this.lastCheck, MIN_HELD.dividedBy(2));
         this.lastCheck = this.member.now();
         if (slept || !others.equals(this.nodes)) {
             this.nodes = others;
             this.settled = false;
             this.missingSince = Instant.MAX;
         }
-        this.settled |= !missing;
-        this.heldSince = missing ? Instant.MAX : earlier(this.heldSince);
+        this.settled |= !missing && !this.quorums.isSuspended();
+        this.heldSince = (missing || this.quorums.isSuspended()) ? Instant.MAX : earlier(this.heldSince);
         this.missingSince = (missing && areEnough()) ? earlier(this.missingSince) : Instant.MAX;
         boolean stays = !this.member.isDraining();
         if (stays && isOver(this.missingSince, this.settled ? TIMEOUT : INITIAL_TIMEOUT)) {
@@ -96,7 +99,7 @@ final class PartialPartition {
      */
     void receive(VotingMessage.RemovalRequest unreachable) {
         boolean oldest = this.member.membership().oldestNode().equals(this.member.membership().self().node());
-        if (oldest && isOver(this.heldSince, TIMEOUT) && this.nodes.contains(unreachable.node())) {
+        if (oldest && isOver(this.heldSince, MIN_HELD) && this.nodes.contains(unreachable.node())) {
             this.member.warn("Member " + unreachable.member() + " can reach this member but too few voters (partial"
                     + " network partition). Removing it from the cluster until the network recovers.");
             this.member.outbox().add(new Effect.RemoveNode(unreachable.node()));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 import io.processhub.internal.protocol.Term;
+import org.jspecify.annotations.Nullable;
 
 /** What this member knows about a voter from its responses to lease requests. */
 final class Peer {
@@ -21,6 +22,12 @@ final class Peer {
     Term informedIn = Term.NONE;
 
     Instant respondedAt = Instant.MIN;
+
+    /** When the first request since the last response was sent. */
+    @Nullable Instant askedAt;
+
+    /** Whether the voter waits for {@link #lease} after it has evicted a member. */
+    boolean awaitsEvicted;
 
     /** The voter's own lease duration, or the maximum until it has reported one. */
     Duration lease = LeaseTimes.MAX_DURATION;

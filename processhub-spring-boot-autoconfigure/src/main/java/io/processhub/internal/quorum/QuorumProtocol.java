@@ -74,7 +74,7 @@ public final class QuorumProtocol {
             this.voterSetManager = new Proposer(member, times, strategy, agreed, this.lease, highestEpoch);
         }
         this.grants = new Grants(member, times, this.voting, this.lease, this.table, children);
-        this.status = new QuorumStatus(member, times, strategy, guard, this.voting, this.lease);
+        this.status = new QuorumStatus(member, times, strategy, guard, this.voting, this.lease, this.voterSetManager);
         this.voter = new Voter(member, times, this.voting, this.table);
         this.partition = new PartialPartition(member, this.status);
         this.returned = new ReturnedVoters(member, times, this.voting, this.lease, this.voterSetManager);
@@ -125,12 +125,18 @@ public final class QuorumProtocol {
         this.member.runGuarded("Failed to update the voter set", this.voterSetManager::check);
         this.member.runGuarded("Failed to check whether lost voters have rejoined", this.returned::check);
         this.lease.renewPeriodically();
+        if (this.voterSetManager instanceof Arbitration arbitration) {
+            arbitration.poll();
+        }
         this.partition.check();
     }
 
     public void receive(VotingMessage message) {
         switch (message) {
-            case VotingMessage.LeaseRequest request -> this.voter.receive(request);
+            case VotingMessage.LeaseRequest request -> {
+                this.lease.observe(request);
+                this.voter.receive(request);
+            }
             case VotingMessage.LeaseResponse answer -> {
                 this.voterSetManager.observeBallot(answer.status().promised());
                 this.lease.receive(answer);
@@ -148,6 +154,11 @@ public final class QuorumProtocol {
             case VotingMessage.Propose propose -> this.voterSetManager.receive(propose);
             case VotingMessage.Accepted accepted -> this.voterSetManager.receive(accepted);
             case VotingMessage.RemovalRequest unreachable -> this.partition.receive(unreachable);
+            case VotingMessage.Resignation resignation -> {
+                if (this.voterSetManager instanceof Arbitration arbitration) {
+                    arbitration.resignations().receive(resignation);
+                }
+            }
         }
     }
 
@@ -155,6 +166,18 @@ public final class QuorumProtocol {
     public void receive(CoordinatorInput.ArbiterResponse answer) {
         if (this.voterSetManager instanceof Arbitration arbitration) {
             arbitration.receive(answer);
+        }
+    }
+
+    public void receive(CoordinatorInput.ArbiterRead read) {
+        if (this.voterSetManager instanceof Arbitration arbitration) {
+            arbitration.receive(read);
+        }
+    }
+
+    public void receive(CoordinatorInput.CrashedPredecessors crashed) {
+        if (this.voterSetManager instanceof Arbitration arbitration) {
+            arbitration.receive(crashed);
         }
     }
 
@@ -227,6 +250,9 @@ public final class QuorumProtocol {
      * quorum, even if other members have sent it a voter set.
      */
     public boolean isNeeded() {
+        if (this.voterSetManager instanceof Arbitration arbitration && arbitration.resignations().isComplete()) {
+            return false;
+        }
         VoterSet voterSet = this.voting.voterSet();
         return this.voting.isRequired() && voterSet != null && !this.member.membership().staying().isEmpty()
                 && (voterSet.hasVoter(this.member.self()) || !this.lease.isInformed(voterSet));

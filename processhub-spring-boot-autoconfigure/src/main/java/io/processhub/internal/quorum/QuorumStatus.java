@@ -6,23 +6,25 @@ import java.util.List;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
-import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
+import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.protocol.StrategyGuard;
 import io.processhub.internal.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Determines whether this member has a quorum, and so may make decisions and run
- * children. It has one while its lease is valid and for a short grace period afterward,
- * during which children block in {@code isActive()}. If the strategy requires no quorum,
- * as with the default {@code divergence}, the member may always run children.
+ * children. It has one while its lease is valid. If the lease expires, the member is
+ * <em>suspended</em> for as long as a voter may be silent: its children block in
+ * {@code isActive()}, and it decides nothing. If the strategy requires no quorum, as with
+ * the default {@code divergence}, the member may always run children.
  * <p>
  * <b>A member that loses its quorum</b> publishes a {@code QuorumLost} event when the
- * grace period ends. From then on it rejects starts and stops, stops its children, and
+ * suspension ends. From then on it rejects starts and stops, stops its children, and
  * makes no decisions (see {@code coordination.Reconciler}). It retains their claims. When
  * it regains the quorum, it starts the children that no other member has taken over.
  */
@@ -33,12 +35,6 @@ public final class QuorumStatus {
      * its removal.
      */
     private static final int LEAVE_TIMEOUT_LEASES = 10;
-
-    /**
-     * Maximum number of lease durations for which children stay suspended, rather than
-     * being stopped, while the voters respond but too slowly to renew the lease.
-     */
-    private static final int MAX_SUSPENSION = 5;
 
     /** Time after which a member that has never had a quorum logs a warning. */
     private static final Duration WARNING_DELAY = Duration.ofSeconds(30);
@@ -54,6 +50,8 @@ public final class QuorumStatus {
     private final Voting voting;
 
     private final Lease lease;
+
+    private final VoterSetManager voterSets;
 
     private Instant awakeSince = Instant.MIN;
 
@@ -73,11 +71,18 @@ public final class QuorumStatus {
 
     private volatile boolean rejecting;
 
+    private volatile boolean rejectingCalls;
+
+    private volatile boolean awaitingAbsentVoters;
+
+    private MergePreference preference = MergePreference.NONE;
+
     /** The quorum size to report before the first check. */
     private final int requiredAtFirst;
 
     QuorumStatus(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy, StrategyGuard guard,
-            Voting voting, Lease lease) {
+            Voting voting, Lease lease, VoterSetManager voterSets) {
+        this.voterSets = voterSets;
         this.member = member;
         this.times = times;
         this.strategy = strategy;
@@ -124,7 +129,32 @@ public final class QuorumStatus {
 
     /** Return whether starts should wait for the first quorum. */
     public boolean isAwaited() {
-        return isMissing() && !this.everHeld && !startupConfirm();
+        return isMissing() && !this.everHeld && !startupConfirm() && !this.voterSets.isAwaitingAbsentVoters();
+    }
+
+    /**
+     * Return whether this member keeps its children but must decide nothing, because it
+     * may be on the losing side of a partition.
+     */
+    public boolean isSuspended() {
+        return this.held && (!this.member.now().isBefore(this.lease.until().plus(this.times.grace()))
+                || this.voterSets.isContested());
+    }
+
+    /**
+     * Return whether calls are rejected. Under an arbiter they wait instead, because a
+     * member rejoins by itself. May be called from any thread.
+     */
+    public boolean isRejectingCalls() {
+        return this.rejectingCalls;
+    }
+
+    /**
+     * Return whether this member has just started, and has to wait for the timeout of
+     * voters that it cannot find. May be called from any thread.
+     */
+    public boolean isAwaitingAbsentVoters() {
+        return this.awaitingAbsentVoters;
     }
 
     /** Return whether starts and stops are rejected. May be called from any thread. */
@@ -169,7 +199,10 @@ public final class QuorumStatus {
         this.held = this.lease.isValid() || before && isInGrace();
         this.everHeld |= this.held;
         this.rejecting = isMissing() && !isAwaited();
+        this.rejectingCalls = this.rejecting && !(this.everHeld && this.voting.isArbitrated());
+        this.awaitingAbsentVoters = !this.everHeld && this.voterSets.isAwaitingAbsentVoters();
         publish();
+        updateMergePreference();
         if (before != this.held) {
             publishChange();
         }
@@ -182,53 +215,36 @@ public final class QuorumStatus {
     }
 
     private boolean isInGrace() {
-        LeaseTimes lease = this.times;
-        return this.member.now().isBefore(this.lease.until().plus(lease.grace()))
-                || this.member.now().isBefore(this.awakeSince.plus(lease.resumeGrace())) || isWaitingForAllVoters()
-                || isMajoritySlow();
-    }
-
-    /**
-     * Return whether enough voters respond for this side to continue, although too
-     * slowly, or before the arbiter has evicted the others. Restarting the children would
-     * only add to the load.
-     */
-    private boolean isMajoritySlow() {
-        VoterSet voterSet = this.voting.voterSet();
-        return voterSet != null && voterSet.quorum() > 1
-                && this.lease.until()
-                    .isAfter(this.member.now().minus(this.times.duration().multipliedBy(MAX_SUSPENSION)))
-                && this.lease.responsiveVoters()
-                    .size() >= (voterSet.isArbitrated() ? voterSet.voters().size() / 2 + 1 : voterSet.quorum());
-    }
-
-    /**
-     * Return whether children should stay suspended while this member waits for a slow
-     * voter. With an arbiter, every lease needs every voter, so a pause of any member
-     * lets all leases expire. Waiting until that member responds or is evicted avoids
-     * stopping and restarting the children.
-     */
-    private boolean isWaitingForAllVoters() {
-        VoterSet voterSet = this.voting.voterSet();
-        if (voterSet == null || !voterSet.isArbitrated() || !voterSet.hasVoter(this.member.self())) {
-            return false;
+        Instant now = this.member.now();
+        if (this.voting.isArbitrated()) {
+            // The arbiter tells a paused member whether it has been evicted, so only the
+            // time in which it ran counts. Allow for the eviction of a silent voter.
+            return !this.voterSets.isRemoved()
+                    && !this.member.hasRunFor(this.times.maxSuspension(), this.lease.until());
         }
-        Duration duration = this.times.duration();
-        Instant leaseAgo = this.member.now().minus(duration);
-        if (this.lease.until().isAfter(leaseAgo)) {
-            return true;
-        }
-        return this.lease.until().isAfter(this.member.now().minus(duration.multipliedBy(MAX_SUSPENSION)))
-                && (this.awakeSince.isAfter(leaseAgo) || LiveVoterSelector.voters(voterSet)
-                    .keySet()
-                    .stream()
-                    .allMatch((voter) -> lastContact(voter).isAfter(leaseAgo.minus(duration))));
+        return now.isBefore(
+                this.lease.until().plus(areEnoughVotersConnected() ? this.times.removalTimeout() : this.times.grace()))
+                || now.isBefore(this.awakeSince.plus(this.times.resumeGrace()));
     }
 
-    /** A voter that has just been added responds only after it has read the grants. */
-    private Instant lastContact(MemberId voter) {
-        Instant response = this.lease.lastResponse(voter);
-        return response.equals(Instant.MIN) ? this.voting.adoptedAt() : response;
+    private boolean areEnoughVotersConnected() {
+        VoterSet voterSet = this.voting.voterSet();
+        return voterSet != null && this.voting.voters().size() >= voterSet.quorum();
+    }
+
+    private void updateMergePreference() {
+        VoterSet voterSet = this.voting.voterSet();
+        // A member at a voter's address may be among successors, who would all merge into
+        // each other.
+        boolean outside = !this.held && voterSet != null && voterSet.isArbitrated()
+                && !voterSet.voters().containsKey(this.member.self().address());
+        MergePreference next = new MergePreference(this.held && this.voting.isArbitrated(),
+                !this.held && !this.member.isDraining(),
+                (outside && voterSet != null) ? List.copyOf(voterSet.voters().keySet()) : List.of());
+        if (!next.equals(this.preference)) {
+            this.preference = next;
+            this.member.outbox().add(new Effect.SetMergePreference(next));
+        }
     }
 
     private void publish() {

@@ -48,10 +48,13 @@ final class Voter {
         }
         boolean counts = (voting.mayVote() || provisional) && voting.term().equals(request.term());
         Map<ChildKey, Long> contested = counts ? this.table.renew(request, this.member.now()) : null;
-        this.member.send(request.replyTo(),
-                new VotingMessage.LeaseResponse(this.member.self(), request.sequence(),
-                        contested != null && !provisional, (contested == null) ? Map.of() : contested,
-                        voting.status(request.term()), this.times.duration(), contested != null && provisional));
+        Duration extension = voting.promise((contested != null) ? request.extension() : Duration.ZERO);
+        if (extension != null && extension.isPositive()) {
+            this.table.extend(request.holder(), extension, this.member.now());
+        }
+        this.member.send(request.replyTo(), new VotingMessage.LeaseResponse(this.member.self(), request.sequence(),
+                contested != null && !provisional, (contested == null) ? Map.of() : contested,
+                voting.status(request.term()), this.times.duration(), contested != null && provisional, extension));
     }
 
     void receive(VotingMessage.GrantRequest request) {
@@ -106,7 +109,7 @@ final class Voter {
             this.member.send(request.replyTo(),
                     new VotingMessage.TableResponse(this.member.self(), request.number(), this.voting.status(Term.NONE),
                             this.table.floor(), i, Math.max(1, parts.size()),
-                            parts.isEmpty() ? List.of() : parts.get(i)));
+                            parts.isEmpty() ? List.of() : parts.get(i), this.table.reservedMillis(this.member.now())));
         }
     }
 

@@ -18,6 +18,24 @@ interface VoterSetManager {
     /** Handle a voter set that another member proposes or announces. */
     void receive(VotingMessage.Propose propose);
 
+    /** Return whether this member knows that the voters have removed it. */
+    default boolean isRemoved() {
+        return false;
+    }
+
+    /** Return whether this member has a long wait for voters that it cannot find. */
+    default boolean isAwaitingAbsentVoters() {
+        return false;
+    }
+
+    /**
+     * Return whether the cluster has lost a voter that has not been evicted yet, so that
+     * this member may be the one that is evicted.
+     */
+    default boolean isContested() {
+        return false;
+    }
+
     /** Record a Paxos ballot that another member has started. */
     default void observeBallot(Term promised) {
         // An arbiter replaces Paxos, so there is nothing to record.

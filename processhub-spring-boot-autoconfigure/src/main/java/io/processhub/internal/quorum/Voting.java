@@ -1,5 +1,6 @@
 package io.processhub.internal.quorum;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,6 +137,24 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
      */
     boolean mayVoteProvisionally() {
         return false;
+    }
+
+    /** Return whether an arbiter decides the voter set. */
+    boolean isArbitrated() {
+        return false;
+    }
+
+    /**
+     * Return how much of a longer lease this member can promise, or {@code null} if the
+     * strategy has no such leases.
+     */
+    @Nullable Duration promise(Duration extension) {
+        return null;
+    }
+
+    /** Return the addresses of the voters whose votes are taken for granted. */
+    List<String> waived() {
+        return List.of();
     }
 
     /**

@@ -33,11 +33,16 @@
  * <p>
  * An arbiter outside the cluster stores a single record, which contains the voter set
  * (see {@link Arbitration}). A quorum consists of all voters, so each voter knows every
- * grant, and no member can be active without every voter. An unresponsive voter is
- * evicted by a compare-and-set on the record. If two sides of a partition try to evict
- * each other, one succeeds, and the other has had no quorum since it lost contact with
- * the first. As always, existing grants pass to other members only after their leases
- * have expired. An evicted member that is reachable again is added back.
+ * grant. An unresponsive voter is evicted by a compare-and-set on the record. If two
+ * sides of a partition try to evict each other, only one succeeds. An evicted member that
+ * is reachable again is added back.
+ * <p>
+ * <b>A voter also renews its lease by reading the record</b> ({@link ArbiterPoller}), so
+ * it does not depend on the other voters while the arbiter responds. They reserve its
+ * children for as long as it is a voter, and for slightly more than a lease duration
+ * after they learn of its eviction, which follows its last successful read. An eviction
+ * is therefore safe at any time. It is prompt after closed connections, and patient with
+ * silence ({@link LiveVoterSelector}).
  * <p>
  * Voters that can all reach each other do not need the arbiter, and continue while it is
  * unavailable. A member that is not in the voter set and cannot reach any voter therefore
@@ -64,7 +69,8 @@
  * therefore write a timeout of three lease durations into the record, and confirm the
  * record twice per lease duration. This is safe for the following reasons:
  * <ol>
- * <li>Every lease needs every voter, so one voter's promise ends all leases.</li>
+ * <li>A lease needs either the current record or every voter, so one voter's promise
+ * covers all leases.</li>
  * <li>A voter applies the short timeout before it sends the promise, and keeps applying
  * it until it knows a record with a higher number. If the database executes the request
  * after a delay, either the promise still holds or the request matches no row.</li>
@@ -78,10 +84,10 @@
  * record with which it takes over until a second voter has voted. Its successor counts
  * the record's age at its first read toward that timeout too.
  * <p>
- * <b>A pause of any voter delays every lease.</b> A silent voter is evicted after 1.3
- * lease durations, not counting pauses of the evicting member. Until then, the children
- * of the other members are suspended rather than stopped. Neither delay affects safety,
- * because a child is active only while its lease is valid.
+ * <b>A member whose lease is late waits.</b> Its children are suspended rather than
+ * stopped, until it is evicted or the removal timeout has passed. If that happens
+ * repeatedly, it asks all voters for a longer lease ({@link LeaseExtension}). A voter
+ * that leaves while the arbiter is unavailable {@linkplain Resignations resigns}.
  * <p>
  * <b>A new voter votes provisionally</b> while it reads the grants, so that leases do not
  * wait for the table. It records the holder's children and reserves them like any voter,
@@ -93,6 +99,8 @@
  * They never promise, and they wait for the whole outage time on the arbiter's clock.
  * That wait does not end before all voters have stopped, unless the clock is set forward.
  * Their writes remove a promise from the row, which only makes other members wait longer.
+ * They do not wait after an eviction, so all leases need every voter while one of them
+ * votes.
  *
  * <h2>Design rules</h2>
  * <ul>

@@ -191,7 +191,8 @@ public final class MapCalls {
     /** Write a record from this member's copy of the registry back to the map. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     public void restore(ChildRecord row) {
-        if (!isBusy(row.key()) && !this.quorum.status().isMissing() && !this.member.rejoining().isPending()) {
+        if (!isBusy(row.key()) && !this.quorum.status().isMissing() && !this.quorum.status().isSuspended()
+                && !this.member.rejoining().isPending()) {
             long unseen = Math.max(row.epoch() + RegistryCommand.UNSEEN, this.member.freshEpoch());
             // Skip the epochs that may have been used since this copy was made. Under a
             // quorum strategy that is unnecessary, because the voters remember them.

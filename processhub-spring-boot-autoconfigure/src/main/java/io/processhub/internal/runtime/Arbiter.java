@@ -1,5 +1,6 @@
 package io.processhub.internal.runtime;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -25,6 +26,14 @@ public interface Arbiter {
      * @return the record after the operation, or {@code null} if there is none
      */
     CompletionStage<@Nullable ArbiterRecord> ask(Effect.CallArbiter question);
+
+    /**
+     * Read the record, if possible without waiting for {@link #ask}. Never blocks.
+     * @return the record, or {@code null} if there is none or it may be out of date
+     */
+    default CompletionStage<@Nullable ArbiterRecord> read() {
+        return ask(new Effect.CallArbiter(-1, null, Duration.ZERO));
+    }
 
     /** Release any resources. The arbiter can still be used afterwards. */
     default void release() {

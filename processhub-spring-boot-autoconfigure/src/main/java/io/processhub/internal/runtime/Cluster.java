@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
+import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.protocol.Message;
 
 /**
@@ -50,11 +51,17 @@ public interface Cluster {
     }
 
     /**
-     * Remove a node that this node can reach but other nodes cannot. The node may rejoin.
-     * This affects the whole cluster only if it is called on the oldest node that runs
-     * children; on any other node, the effect is local.
+     * Remove a node from the cluster, on all nodes. It may rejoin.
      */
     void remove(String node);
+
+    /** Stop listing a node that has removed this one. */
+    default void forget(String node) {
+    }
+
+    /** Specify what this node does while the cluster is split. */
+    default void prefer(MergePreference preference) {
+    }
 
     /**
      * Return whether all messages to other nodes, except votes, have been delivered or

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
@@ -40,7 +41,7 @@ public final class ChildSources implements HubListener {
 
     private final HubListener events;
 
-    private @Nullable ConfiguredChildrenStarter firstStart;
+    private volatile @Nullable ConfiguredChildrenStarter firstStart;
 
     private volatile List<SourceLoop> loops = List.of();
 
@@ -85,6 +86,12 @@ public final class ChildSources implements HubListener {
             .forEach((name, source) -> begun.add(new SourceLoop(name, source, mandates.ofApplication(name), hub,
                     operations, this.types, this.settings, this.events)));
         this.loops = List.copyOf(begun);
+    }
+
+    /** Return a future that completes when the configured children have been started. */
+    public CompletableFuture<Void> firstStart() {
+        ConfiguredChildrenStarter starter = this.firstStart;
+        return (starter != null) ? starter.done() : CompletableFuture.allOf();
     }
 
     /** Return the member that polls each source of the application, by source name. */

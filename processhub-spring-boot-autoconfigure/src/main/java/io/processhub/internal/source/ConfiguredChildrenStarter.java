@@ -50,6 +50,8 @@ public final class ConfiguredChildrenStarter {
 
     private final Thread thread;
 
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+
     private int started;
 
     private int known;
@@ -87,6 +89,13 @@ public final class ConfiguredChildrenStarter {
         if (!this.open.isEmpty()) {
             this.thread.start();
         }
+        else {
+            this.done.complete(null);
+        }
+    }
+
+    CompletableFuture<Void> done() {
+        return this.done;
     }
 
     /** Stop retrying. */
@@ -117,6 +126,9 @@ public final class ConfiguredChildrenStarter {
         catch (RuntimeException | Error ex) {
             log.error("Failed to start the children from processhub.children. "
                     + "Start them with ProcessHubTemplate, or restart the application.", ex);
+        }
+        finally {
+            this.done.complete(null);
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.function.LongConsumer;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogText;
+import io.processhub.internal.runtime.RunningTime;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.Lineage;
@@ -316,12 +317,15 @@ public final class CheckpointWriter {
         this.permit.beginUrgent();
         CompletableFuture<?> next;
         while (!(interrupted && interruptible) && System.nanoTime() - end < 0 && (next = nextProgress(done)) != null) {
+            long before = System.nanoTime();
             try {
-                awaitProgress(next, end - System.nanoTime(), timeout);
+                awaitProgress(next, end - before, timeout);
             }
             catch (InterruptedException ex) {
                 interrupted = true;
             }
+            // A pause of this JVM does not count against the store.
+            end += Math.max(0, System.nanoTime() - before - 2 * RunningTime.STEP);
         }
         this.permit.endUrgent();
         if (interrupted) {
@@ -343,7 +347,7 @@ public final class CheckpointWriter {
     private static void awaitProgress(CompletableFuture<?> next, long nanosLeft, Duration timeout)
             throws InterruptedException {
         if (nanosLeft < SharedWakeUp.DELAY_NANOS || timeout.toNanos() - nanosLeft > SharedWakeUp.DELAY_NANOS) {
-            awaitResponse(next, Duration.ofNanos(nanosLeft));
+            awaitResponse(next, Duration.ofNanos(Math.min(nanosLeft, RunningTime.STEP)));
             return;
         }
         WAKE_UP.add(next);

@@ -1,5 +1,6 @@
 package io.processhub.internal.store;
 
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +14,6 @@ import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.StartFencing;
 import io.processhub.internal.runtime.ChildTable;
-import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -71,16 +71,27 @@ public final class DurableStateStore implements StateStore, StateQueries {
                     || !StateRow.isPointer(content)) {
                 return CompletableFuture.completedFuture(new HubStores.Opened(this, entry));
             }
-            // Confirm an existing pointer too, because its writer may have crashed before
-            // the database had it.
-            return confirm(claim.with(entry.lineage()), entry.version() + 1, content).thenCompose((stamp) -> {
-                if (!stamp.equals(new Stamp(claim.epoch(), entry.version() + 1))) {
-                    throw new IllegalStateException("Another instance changed the state while it was being opened");
-                }
-                return follow(claim, content, transactional).thenCompose((row) -> HubStores.Opened.in(row, claim))
-                    .thenCompose((opened) -> requireCurrentStart(claim).thenApply((_) -> opened));
-            });
+            return confirmPointer(claim, entry, content).thenCompose((_) -> follow(claim, content, transactional))
+                .thenCompose((row) -> HubStores.Opened.in(row, claim))
+                .thenCompose((opened) -> requireCurrentStart(claim).thenApply((_) -> opened));
         });
+    }
+
+    /**
+     * The writer of an existing pointer may have crashed before the database had it,
+     * unless it went on to create the row.
+     */
+    private CompletionStage<?> confirmPointer(StateClaim claim, StateCopy entry, byte[] pointer) {
+        CompletionStage<Boolean> stored = Arrays.equals(pointer, entry.bytes())
+                ? rows().exists(StateRow.follow(rows(), claim.key(), pointer, false).key())
+                : CompletableFuture.completedFuture(false);
+        long version = entry.version() + 1;
+        return stored.thenCompose((exists) -> exists ? CompletableFuture.allOf()
+                : confirm(claim.with(entry.lineage()), version, pointer).thenAccept((stamp) -> {
+                    if (!stamp.equals(new Stamp(claim.epoch(), version))) {
+                        throw new IllegalStateException("Another instance changed the state while it was being opened");
+                    }
+                }));
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 import io.processhub.ChildKey;
@@ -129,6 +130,8 @@ public final class StateQueue<C extends StateQueue.Command, R> {
 
         private final Queue<Call<C, R>> waiting = new ArrayDeque<>();
 
+        private final AtomicInteger inFlight = new AtomicInteger();
+
         private boolean busy;
 
         void add(Call<C, R> call) {
@@ -146,9 +149,13 @@ public final class StateQueue<C extends StateQueue.Command, R> {
             Map<ChildKey, Call<C, R>> batch = next();
             if (!batch.isEmpty()) {
                 CompletableFuture<Void> turn = new CompletableFuture<>();
-                turn.completeOnTimeout(null, StateQueue.this.batchTimeout.toNanos(), TimeUnit.NANOSECONDS)
-                    .thenRun(this::sendNext);
-                send(batch.values()).whenComplete((done, failure) -> turn.complete(null));
+                // A slow store needs larger batches, not more of them.
+                long timeout = StateQueue.this.batchTimeout.toNanos() * Math.min(this.inFlight.incrementAndGet(), 3);
+                turn.completeOnTimeout(null, timeout, TimeUnit.NANOSECONDS).thenRun(this::sendNext);
+                send(batch.values()).whenComplete((_, _) -> {
+                    this.inFlight.decrementAndGet();
+                    turn.complete(null);
+                });
             }
         }
 

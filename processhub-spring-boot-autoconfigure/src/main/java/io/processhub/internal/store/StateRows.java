@@ -48,7 +48,14 @@ public final class StateRows {
 
     private final StateQueue<Request, StoredState> queue;
 
+    /**
+     * Opening a row is a commit of its own, which need not wait for that of the writes.
+     */
+    private final StateQueue<Request, StoredState> openings;
+
     private final StateQueue<Lookup, Receipt> lookups = StateQueue.blocking(this::findKeys);
+
+    private final StateQueue<StateQueue.Command, Entry> existenceChecks = StateQueue.blocking(this::readVersions);
 
     /** Distinguishes this member from another one that holds the same epoch. */
     private final int writer = new SecureRandom().nextInt(Integer.MAX_VALUE);
@@ -86,6 +93,7 @@ public final class StateRows {
         this.rollbacks = (database != null && entities instanceof ConditionalEntityStore store)
                 ? new RollbackDetector(store, database) : null;
         this.queue = StateQueue.blocking((batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
+        this.openings = StateQueue.blocking((batch) -> monitor.record(() -> update(batch)));
     }
 
     /** Return the detector, which needs the table of keys. */
@@ -103,6 +111,16 @@ public final class StateRows {
 
     CompletableFuture<@Nullable StoredState> read(ChildKey row) {
         return removeIfEmpty(row, -1);
+    }
+
+    /** Return whether a row is known to exist, without waiting for any commit. */
+    CompletableFuture<Boolean> exists(ChildKey row) {
+        return this.existenceChecks.send(() -> row).thenApply(Objects::nonNull);
+    }
+
+    private Map<ChildKey, Entry> readVersions(List<StateQueue.Command> batch) {
+        return (this.entities instanceof ConditionalEntityStore store)
+                ? store.readVersions(batch.stream().map(StateQueue.Command::key).toList()) : Map.of();
     }
 
     /** Remove a row that holds nothing, unless it has been opened under a later epoch. */
@@ -154,7 +172,7 @@ public final class StateRows {
     }
 
     CompletableFuture<@Nullable StoredState> send(Request request) {
-        return this.queue.send(request);
+        return ((request.command() instanceof StateCommand.Open) ? this.openings : this.queue).send(request);
     }
 
     StoredState response(StateClaim claim, @Nullable StoredState after) {

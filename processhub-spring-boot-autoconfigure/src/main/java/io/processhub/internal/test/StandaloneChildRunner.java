@@ -245,7 +245,7 @@ public final class StandaloneChildRunner {
         this.bean = bean;
         this.stateType = Objects.requireNonNullElse(bean.ownedType(),
                 HandoverType.of(ResolvableType.forClass(bean.type())).state());
-        LeaseDeadline lease = new LeaseDeadline(this.clock, false, Duration.ZERO);
+        LeaseDeadline lease = new LeaseDeadline(this.clock);
         StateSerializer serializer = new JsonStateSerializer(this.json);
         this.bytes = new StateCodec(serializer, StateSettings.DEFAULT_MAX_STATE_SIZE);
         this.states = new SingleStateStore((state != null) ? new StoredState(isEntity() ? EntityKeys.START_ID : START,

@@ -1,7 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.net.ServerSocket;
 import java.util.List;
 
@@ -151,7 +150,8 @@ class FailureReportClusterTest {
 
     @Test
     void conflictingTimeoutsAreReportedWithTheirValues(CapturedOutput output) {
-        fail("processhub.partition-tolerance.strategy=majority-quorum", "processhub.lease-duration=3s");
+        fail("processhub.partition-tolerance.strategy=majority-quorum", "processhub.lease-duration=3s",
+                "processhub.cluster.heartbeat-timeout=5s");
         assertThat(output).contains("APPLICATION FAILED TO START",
                 "The lease and failure detection settings conflict:" + System.lineSeparator() + "    - ",
                 "processhub.cluster.heartbeat-timeout is 5s, less than twice processhub.lease-duration, 3s",

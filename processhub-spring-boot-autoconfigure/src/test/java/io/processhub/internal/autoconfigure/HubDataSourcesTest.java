@@ -70,7 +70,8 @@ class HubDataSourcesTest {
 
     private JdbcStates store(DataSource application, int connections, Duration limit) {
         DurabilityProperties properties = Binder
-            .get(new MockEnvironment().withProperty("durability.connections", String.valueOf(connections)))
+            .get(new MockEnvironment().withProperty("durability.connections", String.valueOf(connections))
+                .withProperty("durability.time-limit", "3s"))
             .bindOrCreate("durability", DurabilityProperties.class);
         this.context.registerBean("application", DataSource.class, () -> application);
         this.context.registerBean(DurableDatabase.class, () -> DurableDatabase.prepare(properties, "hub",

@@ -175,7 +175,7 @@ class JoiningClusterTest {
     }
 
     private Config config(String... settings) {
-        return joining(settings).config();
+        return joining(settings).config(List.of());
     }
 
     private JoinConfigurer joining(String... settings) {

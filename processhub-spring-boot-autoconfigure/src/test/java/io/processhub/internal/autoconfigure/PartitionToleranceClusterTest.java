@@ -146,7 +146,8 @@ class PartitionToleranceClusterTest {
                     processhub.partition-tolerance.dynamic-quorum.threshold-time=10s | threshold-time is 10s, and processhub
                     """)
     void conflictingTimeoutsFailStartup(String property, String reason) {
-        with("strategy=dynamic-quorum", "dynamic-quorum.quorum-size=60").withPropertyValues(property)
+        with("strategy=dynamic-quorum", "dynamic-quorum.quorum-size=60")
+            .withPropertyValues(property, "processhub.cluster.heartbeat-timeout=5s")
             .run((context) -> assertThat(context).getFailure()
                 .rootCause()
                 .isInstanceOf(HubStartException.class)

@@ -2,11 +2,8 @@ package io.processhub.internal.autoconfigure;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
-import com.hazelcast.core.Hazelcast;
 import io.processhub.HookRegistry;
-import io.processhub.Hub;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
@@ -106,7 +103,7 @@ class SeveralHubsFailureClusterTest {
     void conflictingTimeoutsAreReportedWithTheirHub(CapturedOutput output) {
         fail(List.of(), "processhub.hubs.prices.restart.mode=transient",
                 "processhub.hubs.games.partition-tolerance.strategy=majority-quorum",
-                "processhub.hubs.games.lease-duration=3s");
+                "processhub.hubs.games.lease-duration=7s");
         assertThat(output).contains("APPLICATION FAILED TO START", "Hub 'games': processhub.cluster.heartbeat-timeout");
     }
 

@@ -60,7 +60,7 @@ class ActingClaimTest {
     private final MonotonicClock clock = new MonotonicClock();
 
     private final ChildHost host = new ChildHost("test", this.workers.withBean("tally", (_) -> newTally()),
-            new LeaseDeadline(this.clock, false, Duration.ZERO), this.checkpoints, (calls) -> {
+            new LeaseDeadline(this.clock), this.checkpoints, (calls) -> {
             }, ChildObserver.NONE, (key, state) -> {
             }, this.signals::add, (event) -> {
             }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new ShutdownFlag(),

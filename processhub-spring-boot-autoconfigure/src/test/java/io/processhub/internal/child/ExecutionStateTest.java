@@ -17,7 +17,8 @@ class ExecutionStateTest {
 
     private final MonotonicClock clock = new MonotonicClock();
 
-    private final LeaseDeadline lease = new LeaseDeadline(this.clock, true, Duration.ofSeconds(1));
+    private final LeaseDeadline lease = new LeaseDeadline(this.clock, true, Duration.ofSeconds(1),
+            Duration.ofSeconds(3));
 
     private final AtomicInteger fencedNotifications = new AtomicInteger();
 

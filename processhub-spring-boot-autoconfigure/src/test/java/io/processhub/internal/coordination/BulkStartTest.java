@@ -16,6 +16,8 @@ class BulkStartTest {
 
     private static final int CHILDREN = 6 * PendingStart.DURABLE_WINDOW;
 
+    private static final List<Integer> GROWING = List.of(64, 96, 144, 216, 250, 250, 250, 230);
+
     private final CoordinatorHarness one = CoordinatorHarness.alone();
 
     BulkStartTest() {
@@ -37,9 +39,9 @@ class BulkStartTest {
 
     @Test
     void furtherChildrenStartWhenEarlierOnesRunEvenBeyondTheTimeout() {
-        for (int part = 0; part < 6; part++) {
+        for (int part : GROWING) {
             List<Effect.StartChild> starts = starting();
-            assertThat(starts).hasSize(PendingStart.DURABLE_WINDOW);
+            assertThat(starts).hasSize(part);
             this.one.tickAfter(Duration.ofSeconds(2));
             assertThat(starting()).isEmpty();
             this.one.receive(starts.stream()
@@ -52,11 +54,23 @@ class BulkStartTest {
 
     @Test
     void childrenThatHangOnlyDelayTheOthers() {
-        for (int part = 0; part < 6; part++) {
-            assertThat(starting()).hasSize(PendingStart.DURABLE_WINDOW);
+        for (int part : GROWING) {
+            assertThat(starting()).hasSize(part);
             this.one.tickAfter(Duration.ofSeconds(3));
         }
         assertThat(result().started()).hasSize(CHILDREN);
+    }
+
+    @Test
+    void aSlowStoreReceivesFewerChildrenAtOnce() {
+        for (int part : List.of(64, 32, 16, 16)) {
+            this.one.deliverOwn();
+            this.one.deliverOwn();
+            this.one.tickAfter(Duration.ofSeconds(6));
+            this.one.completeMapCalls();
+            assertThat(this.one.take(Effect.StartChild.class)).hasSize(part);
+        }
+        assertThat(this.one.take(Effect.CompleteStart.class)).isEmpty();
     }
 
     @Test

@@ -89,7 +89,7 @@ class ExpiredLeaseTest {
         this.one.receive(
                 new CoordinatorInput.Start(1, CoordinatorHarness.specs(3), List.of(), true, Duration.ofSeconds(5)));
         pass(20);
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 300; i++) {
             // No voter confirms the lease.
             this.one.tickAfter(Duration.ofMillis(50));
         }
@@ -109,7 +109,7 @@ class ExpiredLeaseTest {
         this.one.receive(
                 new CoordinatorInput.Start(1, CoordinatorHarness.specs(20), List.of(), true, Duration.ofSeconds(30)));
         this.one.sent(CoordinatorHarness.A, Message.StartChildren.class).forEach(this.one::receive);
-        for (int i = 0; i < 100; i++) {
+        for (int i = 0; i < 300; i++) {
             // No voter confirms the lease.
             this.one.tickAfter(Duration.ofMillis(50));
         }

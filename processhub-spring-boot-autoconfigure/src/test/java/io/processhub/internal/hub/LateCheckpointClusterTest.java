@@ -50,7 +50,7 @@ class LateCheckpointClusterTest {
 
     private final MonotonicClock clock = new MonotonicClock();
 
-    private final LeaseDeadline lease = new LeaseDeadline(this.clock, true, Duration.ofMillis(1));
+    private final LeaseDeadline lease = new LeaseDeadline(this.clock, true, Duration.ofMillis(1), Duration.ofMillis(3));
 
     private HandoverBinding begin(long epoch, Counting bean) throws InterruptedException {
         this.lease.renew(this.clock.instant().plusSeconds(60));

@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -54,9 +53,8 @@ class RoleRecorderTest {
 
     private final ChildThreads supervisor = new ChildThreads(
             new ChildHost("test", this.workers.withBean("replica", (_) -> newReplica()),
-                    new LeaseDeadline(new MonotonicClock(), false, Duration.ZERO),
-                    new Checkpoints(new StateSettings(new MemoryStateStore(), new JsonStateSerializer(), 1000,
-                            HandoverSettings.DEFAULT)),
+                    new LeaseDeadline(new MonotonicClock()), new Checkpoints(new StateSettings(new MemoryStateStore(),
+                            new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT)),
                     (calls) -> {
                     }, ChildObserver.NONE, (key, state) -> {
                     }, this.signals::add, (event) -> {

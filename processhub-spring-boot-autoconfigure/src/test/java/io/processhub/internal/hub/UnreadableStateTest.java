@@ -95,7 +95,7 @@ class UnreadableStateTest {
     private HandoverBinding begin(Counting bean) throws InterruptedException {
         this.store.write(KEY, new StoredState(1, 1, 1, OF_ANOTHER_VERSION.getBytes(StandardCharsets.UTF_8)));
         MonotonicClock clock = new MonotonicClock();
-        LeaseDeadline lease = new LeaseDeadline(clock, false, Duration.ZERO);
+        LeaseDeadline lease = new LeaseDeadline(clock);
         lease.renew(clock.instant().plus(Duration.ofDays(1)));
         return TestStates.restore(TestChildTypes.instanceOf(bean), new StateClaim(KEY, 1, 1), this.checkpoints, lease);
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.coordination.CoordinatorHarness;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -39,7 +40,7 @@ class GrantsTest {
 
     private final LocalMember member = new LocalMember(A, 0);
 
-    private final QuorumProtocol quorum = new QuorumProtocol(this.member, new LeaseTimes(Duration.ofSeconds(1)),
+    private final QuorumProtocol quorum = new QuorumProtocol(this.member, LeaseSettings.DEFAULT.times(),
             new MajorityQuorum(3, false), this.member::freshEpoch, new NoChildren());
 
     GrantsTest() {
@@ -138,8 +139,11 @@ class GrantsTest {
 
     private void settle(ChildKey key) {
         this.quorum.grants().releaseUnused(List.of());
-        this.member.setNow(this.member.now().plus(Duration.ofSeconds(5)));
-        this.member.timers().runDue(this.member.now(), Runnable::run);
+        Instant end = this.member.now().plusSeconds(5);
+        while (this.member.now().isBefore(end)) {
+            this.member.setNow(this.member.now().plusMillis(50));
+            this.member.timers().runDue(this.member.now(), Runnable::run);
+        }
         this.quorum.grants().releaseUnused(List.of(key));
         this.member.work().take(Integer.MAX_VALUE);
     }

@@ -25,7 +25,7 @@ class LiveVoterSelectorTest {
 
     private static final Term TERM = new Term(1, "", 0);
 
-    private static final LeaseTimes TIMES = new LeaseTimes(Duration.ofSeconds(1));
+    private static final LeaseTimes TIMES = new LeaseTimes(Duration.ofSeconds(1), Duration.ofMillis(700));
 
     private static final List<MemberId> OTHERS = IntStream.range(0, 10)
         .mapToObj((i) -> CoordinatorHarness.member("v" + i).id())
@@ -55,7 +55,7 @@ class LiveVoterSelectorTest {
 
     private void check() {
         this.checks++;
-        this.selector.detectPause();
+
         this.selector.next(Objects.requireNonNull(this.voting.voterSet()), new Term(2, "", 0));
     }
 

@@ -37,8 +37,7 @@ class AbandonedTakeoverTest {
             stage
                 .dropMessages((from, way) -> way.to(successor) && way.message() instanceof VotingMessage.LeaseResponse);
             simulation.network().loseCalls(0);
-            stage.advance(3_500);
-            assertThat(successor.quorum().held()).isFalse();
+            stage.await("loss of the quorum", () -> !successor.quorum().held());
             assertThat(holder.active()).doesNotContainKey(key);
 
             stage.dropMessages((from, way) -> false);

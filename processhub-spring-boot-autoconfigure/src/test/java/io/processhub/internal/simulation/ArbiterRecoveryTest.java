@@ -165,16 +165,16 @@ class ArbiterRecoveryTest {
         pair.assertRecoveryWithin(3000);
     }
 
-    /** The kill falls before, between and after the two writes of the eviction. */
+    /** The kill falls between and after the two writes of the eviction. */
     @Test
     void aPausedMemberTakesOverWhenTheOtherIsKilledMeanwhile() {
         Seeds.run(50, (seed) -> {
             Pair pair = Pair.start(seed);
-            int kill = 1490 - 10 * Math.floorMod(seed, 50);
-            pair.a().pause(Duration.ofMillis(1500));
+            int kill = 4 * Math.floorMod(seed, 50);
+            pair.stage().pauseUntilEvicted(pair.a(), 200);
             pair.stage().advance(kill);
             pair.stage().simulation().crash(pair.b());
-            pair.stage().advance(1500 - kill);
+            pair.stage().advance(200 - kill);
             pair.assertRecoveryWithin(6000);
         });
     }
@@ -183,8 +183,10 @@ class ArbiterRecoveryTest {
     void pausedMemberTakesOverWhenTheOtherIsKilledWhileReaddingIt() {
         Seeds.run(30, (seed) -> {
             Pair pair = Pair.start(seed);
-            pair.a().pause(Duration.ofMillis(2000));
-            pair.stage().advance(2000 + 20 * Math.floorMod(seed, 30));
+            pair.stage().pauseUntilEvicted(pair.a(), 500);
+            pair.stage().await("merge", () -> pair.b().members().size() == 1);
+            pair.stage().await("merge", () -> pair.b().members().size() == 2);
+            pair.stage().advance(20 * Math.floorMod(seed, 30));
             pair.stage().simulation().crash(pair.b());
             pair.assertRecoveryWithin(6000);
         });
@@ -218,8 +220,8 @@ class ArbiterRecoveryTest {
             ChildKey key = stage.child(stage.b(), stage.c());
             stage.run(key, stage.b());
             int between = 150 * Math.floorMod(seed, 12);
-            stage.a().pause(Duration.ofMillis(3500));
-            stage.advance(3400 - between);
+            stage.pauseUntilEvicted(stage.a(), 2200);
+            stage.advance(2100 - between);
             stage.simulation().crash(stage.b());
             stage.advance(between);
             stage.simulation().crash(stage.c());
@@ -231,13 +233,12 @@ class ArbiterRecoveryTest {
     void aPausedMemberTakesOverWhenTheOtherFreezesMeanwhile() {
         Seeds.run(3, (seed) -> {
             Pair pair = Pair.start(seed);
-            pair.a().pause(Duration.ofMillis(2000));
-            pair.stage().advance(1900);
-            pair.b().pause(Duration.ofSeconds(10));
-            pair.stage().simulation().sides().split(List.of(pair.b()), 5000, 5500);
-            pair.stage().advance(8000);
+            pair.stage().pauseUntilEvicted(pair.a(), 700);
+            pair.stage().advance(600);
+            pair.b().pause(Duration.ofSeconds(8));
+            pair.stage().advance(7000);
             assertThat(pair.a().active()).containsKey(pair.keys().getLast());
-            pair.stage().advance(10_000);
+            pair.stage().advance(2000);
             assertThat(pair.b().quorum().held()).isFalse();
         });
     }
@@ -246,9 +247,9 @@ class ArbiterRecoveryTest {
     void anEvictedMemberDoesNotReplaceOneThatReachesTheDatabase() {
         Seeds.run(5, (seed) -> {
             Pair pair = Pair.start(seed);
-            pair.a().pause(Duration.ofMillis(2000));
-            pair.stage().advance(1900);
-            pair.stage().simulation().sides().split(List.of(pair.b()), 5000, 5500);
+            pair.stage().simulation().sides().split(List.of(pair.b()), 60_000, 60_001);
+            pair.stage().pauseUntilEvicted(pair.a(), 700);
+            pair.stage().advance(600);
             for (int i = 0; i < 10; i++) {
                 pair.arbiter().stepClock(step(seed));
                 assertThat(pair.stage().advanceUntil(1700, () -> !pair.b().quorum().held())).isFalse();
@@ -272,7 +273,7 @@ class ArbiterRecoveryTest {
                 default -> {
                     pair.b().pause(Duration.ofHours(1));
                     simulation.sides().split(List.of(pair.b()), 5000, 5500);
-                    pair.stage().advance(120_000);
+                    pair.stage().advance(125_000);
                 }
             }
             pair.stage().advance(4000);

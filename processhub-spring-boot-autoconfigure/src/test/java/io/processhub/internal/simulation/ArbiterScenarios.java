@@ -31,10 +31,9 @@ final class ArbiterScenarios {
         stage.run(key, stage.b());
         stage.simulation().kill(stage.c());
         stage.advance(2000);
-        stage.a().pause(Duration.ofSeconds(2));
+        stage.pauseUntilEvicted(stage.a(), 700);
         stage.await("evicted", () -> stage.b().quorum().required() == 1);
         stage.simulation().arbiter().cut(stage.b(), Duration.ofMinutes(1));
-        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.awaitActive(key, stage.a());
     }
 

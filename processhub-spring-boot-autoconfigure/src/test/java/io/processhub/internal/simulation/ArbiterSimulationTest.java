@@ -109,7 +109,7 @@ class ArbiterSimulationTest {
             stage.await("eviction or loss of quorum",
                     () -> survivor.quorum().required() == 1 || !survivor.quorum().held());
             assertThat(Duration.between(crash, stage.simulation().scheduler().now())).as("evicted, seed " + seed)
-                .isLessThan(Duration.ofMillis((moment % 3 == 0) ? 200 : 1450));
+                .isLessThan(Duration.ofMillis((moment % 3 == 0) ? 200 : 12_200));
             assertThat(stage.advanceUntil(1000, () -> !survivor.quorum().held())).as("lost its quorum").isFalse();
             assertThat(survivor.leaseLeft()).as("lease, seed " + seed).isPositive();
         });
@@ -170,7 +170,7 @@ class ArbiterSimulationTest {
                 silent.add(link);
                 stage.advance(random.nextInt(30));
             }
-            assertThat(stage.advanceUntil(3000, () -> three.stream().anyMatch((node) -> !node.quorum().held())))
+            assertThat(stage.advanceUntil(14_000, () -> three.stream().anyMatch((node) -> !node.quorum().held())))
                 .as("one of the three lost its quorum")
                 .isFalse();
             assertThat(two).noneMatch((node) -> node.quorum().held());
@@ -225,6 +225,7 @@ class ArbiterSimulationTest {
         SimNode late = stage.simulation().join();
         stage.dropMessages((from, way) -> way.to(late) && way.message() instanceof VotingMessage.TableResponse);
         stage.await("fourth voter added", () -> stage.a().quorum().required() == 4);
+        stage.advance(100);
         List.of(stage.a(), stage.b(), stage.c()).forEach(stage.simulation()::kill);
         stage.await("quorum as the only voter", () -> late.quorum().held() && late.quorum().required() == 1);
     }

@@ -176,6 +176,15 @@ final class Chaos {
         });
     }
 
+    /** Like {@link #fightWithArbiter}, with slow members and slow commits. */
+    static int fightSlowly(long seed, PartitionToleranceStrategy tolerance) {
+        return run(seed, null, tolerance, (run) -> {
+            run.faults().injectArbiterFaults();
+            run.faults().injectSlowness();
+            run.fight();
+        });
+    }
+
     /**
      * Like {@link #fightWithArbiter}, with a database clock that steps by up to five
      * minutes.

@@ -71,13 +71,10 @@ class LeaseCostTest {
     }
 
     @Test
-    void evictingAndReadmittingAPausedVoterResendsNoHoldings() {
+    void aPausedVoterIsSentNoHoldingsAgain() {
         startChildren();
         this.cluster.c().pause(Duration.ofMillis(2500));
-        assertQuorumKeptFor(2400);
-        assertThat(this.a.quorum().required()).isEqualTo(2);
-        assertQuorumKeptFor(3000);
-        assertThat(this.a.quorum().required()).isEqualTo(3);
+        assertQuorumKeptFor(5400);
         assertThat(this.holdingsSentByA).isZero();
     }
 
@@ -127,9 +124,8 @@ class LeaseCostTest {
         this.cluster.await("a new voter", () -> this.a.quorum().required() > 3);
         this.cluster.advance(500);
         List.of(this.a, this.b, this.cluster.c()).forEach(this.simulation::kill);
-        this.cluster.advance(1100);
-        assertThat(joined).allMatch((node) -> node.leaseLeft().isNegative());
         this.fault = DelayRule.NONE;
+        this.cluster.await("new voters", () -> joined.stream().allMatch((node) -> node.quorum().required() == 2));
         this.cluster.await("new leases", () -> joined.stream().allMatch((node) -> node.leaseLeft().isPositive()));
     }
 

@@ -58,11 +58,11 @@ class LoneVoterTest {
     @Test
     void oneMemberOutlastsOnlyAShortOutageAndTwoOutlastALongOne() {
         ScenarioCluster stage = alone(Seeds.one());
-        assertThat(losesQuorum(stage, 5)).isFalse();
-        assertThat(losesQuorum(stage, 15)).isTrue();
-        stage.awaitQuorum(stage.a());
+        assertThat(losesLease(stage, 5)).isFalse();
+        assertThat(losesLease(stage, 15)).isTrue();
+        stage.awaitRenewal(stage.a());
         stage.join();
-        assertThat(losesQuorum(stage, 30)).isFalse();
+        assertThat(losesLease(stage, 30)).isFalse();
     }
 
     @ParameterizedTest
@@ -83,9 +83,9 @@ class LoneVoterTest {
         stage.await("four voters", () -> stage.a().quorum().required() == 4);
     }
 
-    private static boolean losesQuorum(ScenarioCluster stage, int seconds) {
+    private static boolean losesLease(ScenarioCluster stage, int seconds) {
         stage.simulation().arbiter().outage(Duration.ofSeconds(seconds));
-        return stage.advanceUntil(1000 * seconds + 3000, () -> !stage.a().quorum().held());
+        return stage.advanceUntil(1000 * seconds + 3000, () -> stage.a().leaseLeft().isNegative());
     }
 
     @Tag("extended")

@@ -95,7 +95,41 @@ enum Mutant {
     /**
      * Unresponsive voters are considered dead, although they may be running elsewhere.
      */
-    SILENT_TAKEN_FOR_DEAD(RunKind.WITH_ARBITER, "Arbitration", Change.YES, "hasDeadVoter"),
+    SILENT_TAKEN_FOR_DEAD(RunKind.WITH_ARBITER, "VoterReplacement", Change.YES, "hasDeadVoter"),
+
+    /** The voters grant the children of an evicted member at once. */
+    EVICTED_NOT_AWAITED(ScriptedScenario.READER_EVICTED, "GrantTable", Change.NO, "awaitEvicted"),
+
+    /** A voter promises a long lease and does not wait for it. */
+    LONG_LEASE_NOT_RESERVED(ScriptedScenario.SLOW_MEMBER_EVICTED, "GrantTable", Change.NO, "extend"),
+
+    /** A new voter does not learn of the long leases that the others have promised. */
+    LONG_LEASE_NOT_READ(ScriptedScenario.SLOW_MEMBER_EVICTED_BEFORE_JOIN, "GrantTable", Change.NO, "mergeReservations"),
+
+    /** A restarted voter replaces the others before a long lease has ended. */
+    LONG_LEASE_NOT_AWAITED(ScriptedScenario.VOTER_OF_SLOW_MEMBER_RESTARTS, "VoterReplacement", Change.YES,
+            "haveLongLeasesEnded"),
+
+    /** Reading the arbiter resumes children that were taken over meanwhile. */
+    READ_RENEWS_LOST_CHILD(ScriptedScenario.EVICTED_MEMBER_ADDED_UNAWARES, "Lease", Change.YES, "isConfirmedAsVoter"),
+
+    /**
+     * The successor of a voter that has resigned assumes that the others have stopped.
+     */
+    RESIGNED_TAKEN_FOR_CRASHED(ScriptedScenario.RESIGNED_VOTER_RESTARTS, "VoterReplacement", Change.YES,
+            "hasKeptItsVote"),
+
+    /** A voter resigns although its eviction of another one may still take effect. */
+    RESIGNS_AFTER_EVICTING(ScriptedScenario.EVICTOR_LEAVES, "Resignations", Change.NO, "hasBoundOthers"),
+
+    /** Every lease needs every voter. */
+    READ_RENEWS_NOTHING(ScriptedScenario.ONE_MEMBER_SILENT, "Lease", Change.NO, "renewFromArbiter"),
+
+    /** A member blames the others for its own pause. */
+    OWN_PAUSE_COUNTED(ScriptedScenario.ALL_MEMBERS_PAUSED, "OwnPauses", Change.NO, "observe"),
+
+    /** A slow member never requests a longer lease. */
+    LEASE_NEVER_EXTENDED(ScriptedScenario.EVERY_RESPONSE_LATE, "LeaseExtension", Change.NO, "renewed"),
 
     /** Like {@link #LATE_RESPONSES}, with a database arbiter. */
     LATE_RESPONSES_WITH_ARBITER(RunKind.WITH_ARBITER, "Lease", Change.MORE, "isLate", "endOf"),

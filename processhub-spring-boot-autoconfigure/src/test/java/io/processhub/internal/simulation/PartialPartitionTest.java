@@ -37,7 +37,7 @@ class PartialPartitionTest {
             ChildKey key = stage.child(secluded, stage.b());
             stage.run(key, secluded);
             stage.simulation().network().isolate(secluded, stage.simulation().alive(), Duration.ofSeconds(60));
-            assertThat(stage.advanceUntil(7000, () -> stage.b().active().containsKey(key)))
+            assertThat(stage.advanceUntil(17_000, () -> stage.b().active().containsKey(key)))
                 .as("taken over, seed %d", seed)
                 .isTrue();
             stage.advance(60_000);

@@ -239,6 +239,39 @@ final class RandomFaults {
         });
     }
 
+    /** Make members slow or silent, commits slow, and members leave, at random times. */
+    void injectSlowness() {
+        this.simulation.scheduler().after(Duration.ofMillis(this.random.nextInt(5000)), () -> {
+            SimNode node = any(this.simulation.alive());
+            int kind = this.random.nextInt(6);
+            this.simulation.note("slowness " + kind + " at " + node.name());
+            switch (kind) {
+                case 0, 1 -> IntStream.range(0, 4)
+                    .forEach((i) -> this.simulation.scheduler()
+                        .after(Duration.ofMillis(2100L * i),
+                                () -> node.pause(this.simulation.scheduler().millis(1000, 2000))));
+                case 2 -> this.simulation.alive().stream().filter((other) -> other != node).forEach((other) -> {
+                    Duration duration = this.simulation.scheduler().millis(8000, 16_000);
+                    this.simulation.network().cut(node, other, duration);
+                    this.simulation.network().cut(other, node, duration);
+                });
+                case 3 -> this.simulation.arbiter().slowCommits(this.random.nextBoolean());
+                case 4 -> this.simulation.arbiter().stallCommits(this.simulation.scheduler().millis(0, 12_000));
+                default -> {
+                    leave(node);
+                    this.simulation.scheduler().after(Duration.ofSeconds(6), () -> {
+                        if (!node.isAlive() && this.simulation.alive()
+                            .stream()
+                            .noneMatch((other) -> other.place().equals(node.place()))) {
+                            this.simulation.join();
+                        }
+                    });
+                }
+            }
+            injectSlowness();
+        });
+    }
+
     void injectArbiterFaults() {
         this.simulation.scheduler().after(Duration.ofMillis(this.random.nextInt(4000)), () -> {
             Duration duration = Duration.ofMillis(this.random.nextInt(8000));

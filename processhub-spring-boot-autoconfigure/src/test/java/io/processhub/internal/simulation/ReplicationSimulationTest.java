@@ -74,7 +74,7 @@ class ReplicationSimulationTest {
     @MethodSource("tolerances")
     @Tag("extended")
     void promotedReplicaContinuesFromTheLatestCheckpoint(PartitionToleranceStrategy tolerance) {
-        long promotions = Seeds.sum(2 * SEEDS, (seed) -> Chaos.promotions(seed, tolerance));
+        long promotions = Seeds.sum(8 * SEEDS, (seed) -> Chaos.promotions(seed, tolerance));
         assertThat(promotions).as("promotions that continued from a checkpoint").isPositive();
     }
 

@@ -14,6 +14,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.Message;
 import io.processhub.migration.ColdSwap;
@@ -126,6 +127,17 @@ final class ScenarioCluster {
 
     void awaitQuorum(SimNode... nodes) {
         await("a quorum", () -> Stream.of(nodes).allMatch((node) -> node.quorum().held()));
+    }
+
+    /**
+     * Pause a member until the arbiter has recorded its eviction, and for some more time.
+     */
+    void pauseUntilEvicted(SimNode node, int moreMillis) {
+        long records = this.simulation.arbiter().replacements();
+        node.pause();
+        await("eviction of " + node.name(), () -> this.simulation.arbiter().replacements() > records);
+        this.simulation.scheduler()
+            .after(Duration.ofMillis(moreMillis), () -> node.resume(LeaseSettings.DEFAULT.removalTimeout()));
     }
 
     /** Wait until a member has just renewed its lease. */

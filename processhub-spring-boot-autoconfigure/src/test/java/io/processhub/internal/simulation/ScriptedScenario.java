@@ -14,8 +14,9 @@ import io.processhub.partition.StaticQuorum;
 
 /**
  * Scripted fault scenarios that start with three members. In each one, a specific
- * {@link Mutant} causes a child to be active twice or under an outdated epoch, while the
- * correct protocol stays safe. The seed only shifts message timing by milliseconds.
+ * {@link Mutant} causes a child to be active twice or under an outdated epoch, or to wait
+ * or restart needlessly, while the correct protocol does not. The seed only shifts
+ * message timing by milliseconds.
  */
 enum ScriptedScenario {
 
@@ -140,7 +141,40 @@ enum ScriptedScenario {
     RANGE_MOVES_WITHOUT_QUORUM(new Divergence(), RangeScenarios::moves),
 
     /** A range stops for lack of a quorum, and continues under the same claim. */
-    RANGE_RESTARTS(RangeScenarios::restarts);
+    RANGE_RESTARTS(RangeScenarios::restarts),
+
+    /** A holder that renews its lease by reading the arbiter is evicted. */
+    READER_EVICTED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::readerEvicted),
+
+    /** A holder with a long lease is evicted. */
+    SLOW_MEMBER_EVICTED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::slowMemberEvicted),
+
+    /** A holder with a long lease is evicted, and a new voter outlives the evictor. */
+    SLOW_MEMBER_EVICTED_BEFORE_JOIN(new DatabaseArbiter(Duration.ofMinutes(2)),
+            SlowMemberScenarios::slowMemberEvictedBeforeJoin),
+
+    /** A voter confirms a long lease, and restarts on another side of a partition. */
+    VOTER_OF_SLOW_MEMBER_RESTARTS(new DatabaseArbiter(Duration.ofMinutes(2)),
+            SlowMemberScenarios::voterOfSlowMemberRestarts),
+
+    /** An evicted holder becomes a voter again before it learns of the takeover. */
+    EVICTED_MEMBER_ADDED_UNAWARES(new DatabaseArbiter(Duration.ofMinutes(2)),
+            SlowMemberScenarios::evictedMemberAddedUnawares),
+
+    /** A voter leaves during an outage, and restarts on another side of a partition. */
+    RESIGNED_VOTER_RESTARTS(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::resignedVoterRestarts),
+
+    /** A voter leaves while its eviction of the other one has not been committed. */
+    EVICTOR_LEAVES(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::evictorLeaves),
+
+    /** The children of the others must not wait for a paused member. */
+    ONE_MEMBER_SILENT(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::oneMemberSilent),
+
+    /** The member that resumes first must not evict the others. */
+    ALL_MEMBERS_PAUSED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::allMembersPaused),
+
+    /** Children must keep working although each round trip outlasts the lease. */
+    EVERY_RESPONSE_LATE(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::everyResponseLate);
 
     /**
      * A quorum of two among at most three voters, which removes lost voters immediately.

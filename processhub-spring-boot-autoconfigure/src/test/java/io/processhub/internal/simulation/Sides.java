@@ -129,12 +129,28 @@ final class Sides {
      * Remove a node from the cluster. It rejoins after a delay, as after any other
      * partition.
      */
-    void remove(String address) {
+    void remove(SimNode remover, String address) {
         SimNode node = node(address);
         if (node != null && !isSplit()) {
             split(List.of(node), 5, 200);
             this.scheduler.after(Duration.ofSeconds(5), this::heal);
         }
+        else {
+            forget(remover, address);
+        }
+    }
+
+    /** Remove a node from a member's list, if it is dead or on the other side. */
+    void forget(SimNode member, String address) {
+        Side side = member.side();
+        List.copyOf(side.nodes())
+            .stream()
+            .filter((node) -> node.address().equals(address) && (!node.isAlive() || node.side() != side))
+            .forEach(side::remove);
+    }
+
+    private static boolean stays(Side side) {
+        return side.alive().stream().anyMatch((node) -> node.preference().stays());
     }
 
     /** Restore the network, and {@link #merge()} the sides after a delay. */
@@ -148,11 +164,13 @@ final class Sides {
     }
 
     /**
-     * Merge the smaller side into the larger one. Each merged node gets a new address.
+     * Merge into the side that the arbiter has selected, or else into the larger one.
+     * Each merged node gets a new address.
      */
     void merge() {
         this.healing = false;
-        boolean inOrder = this.all.getFirst().alive().size() >= this.all.getLast().alive().size();
+        boolean inOrder = (stays(this.all.getFirst()) != stays(this.all.getLast())) ? stays(this.all.getFirst())
+                : this.all.getFirst().alive().size() >= this.all.getLast().alive().size();
         Side large = inOrder ? this.all.getFirst() : this.all.getLast();
         Side small = inOrder ? this.all.getLast() : this.all.getFirst();
         this.simulation.note("merge " + small.alive().stream().map(SimNode::name).toList());

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimArbiter {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(9);
+
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
     private final Scheduler scheduler;
 
@@ -29,6 +31,10 @@ final class SimArbiter {
     private Instant awayUntil = Instant.MIN;
 
     private boolean slow;
+
+    private boolean slowCommits;
+
+    private Instant stalledUntil = Instant.MIN;
 
     private boolean calm;
 
@@ -60,7 +66,9 @@ final class SimArbiter {
         return this.replacements;
     }
 
-    /** Return the number of requests that members have sent. */
+    /**
+     * Return the number of requests that members have sent, except the periodic reads.
+     */
     long requests() {
         return this.requests;
     }
@@ -85,27 +93,61 @@ final class SimArbiter {
 
     void query(SimNode node, Effect.CallArbiter question, Consumer<CoordinatorInput.ArbiterResponse> receiver) {
         this.requests++;
+        Instant now = this.scheduler.now();
+        Duration commit = (question.number() < 0 || this.calm) ? Duration.ZERO
+                : now.isBefore(this.stalledUntil) ? Duration.between(now, this.stalledUntil)
+                        : this.slowCommits ? this.scheduler.millis(1000, 3000) : Duration.ZERO;
+        execute(node, question, commit, TIMEOUT, receiver);
+    }
+
+    void read(SimNode node) {
+        execute(node, new Effect.CallArbiter(-1, null, Duration.ZERO), Duration.ZERO, READ_TIMEOUT,
+                (response) -> node.signal(new CoordinatorInput.ArbiterRead(response.arbiterRecord())));
+    }
+
+    private void execute(SimNode node, Effect.CallArbiter question, Duration commit, Duration timeout,
+            Consumer<CoordinatorInput.ArbiterResponse> receiver) {
         int slowest = (this.slow && !this.calm) ? 1200 : 20;
-        Duration there = this.scheduler.millis(0, slowest);
+        Duration there = this.scheduler.millis(0, slowest).plus(commit);
         Duration back = this.scheduler.millis(0, slowest);
-        Instant limit = this.scheduler.now().plus(TIMEOUT);
         boolean[] answered = { false };
-        this.scheduler.after(there, () -> {
-            if (!isAway(node)) {
-                ArbiterRecord ruling = decide(question);
-                this.scheduler.after(back, () -> {
-                    if (!isAway(node) && this.scheduler.now().isBefore(limit)) {
-                        answered[0] = true;
-                        receiver.accept(new CoordinatorInput.ArbiterResponse(ruling, null));
-                    }
-                });
-            }
-        });
-        this.scheduler.at(limit, () -> {
+        Consumer<CoordinatorInput.ArbiterResponse> once = (response) -> {
             if (!answered[0]) {
-                receiver.accept(new CoordinatorInput.ArbiterResponse(null, "no answer within 1 s"));
+                answered[0] = true;
+                receiver.accept(response);
             }
+        };
+        Runnable fail = () -> once.accept(new CoordinatorInput.ArbiterResponse(null, "no response"));
+        // A connection that is cut fails after a second, or hangs until the timeout.
+        Runnable lose = () -> this.scheduler.after((this.slow && !this.calm) ? timeout : Duration.ofSeconds(1), fail);
+        this.scheduler.after(there, () -> {
+            if (isAway(node)) {
+                lose.run();
+                return;
+            }
+            ArbiterRecord ruling = decide(question);
+            this.scheduler.after(back, () -> {
+                if (isAway(node)) {
+                    lose.run();
+                }
+                else {
+                    once.accept(new CoordinatorInput.ArbiterResponse(ruling, null));
+                }
+            });
         });
+        if (there.plus(back).compareTo(timeout) > 0) {
+            this.scheduler.after(timeout, fail);
+        }
+    }
+
+    /** Make each commit take one to three seconds. Reads stay fast. */
+    void slowCommits(boolean slowCommits) {
+        this.slowCommits = slowCommits;
+    }
+
+    /** Delay all commits until the end of the duration, as a stopped standby does. */
+    void stallCommits(Duration duration) {
+        this.stalledUntil = this.scheduler.now().plus(duration);
     }
 
     private @Nullable ArbiterRecord decide(Effect.CallArbiter question) {

@@ -26,6 +26,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.MemberProfile;
+import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.range.RangeRules;
@@ -82,6 +83,8 @@ final class SimNode {
     private boolean withoutHub;
 
     private boolean leaving;
+
+    private MergePreference preference = MergePreference.NONE;
 
     private Instant nextTick = Instant.MAX;
 
@@ -322,6 +325,15 @@ final class SimNode {
         return this.clock.now().isBefore(end);
     }
 
+    MergePreference preference() {
+        return this.preference;
+    }
+
+    /** Return whether it has died without beginning to leave. */
+    boolean hasCrashed() {
+        return !this.alive && !this.leaving;
+    }
+
     boolean isStaying() {
         return this.alive && !this.leaving;
     }
@@ -337,18 +349,25 @@ final class SimNode {
 
     void pause(Duration duration) {
         this.paused = true;
-        this.scheduler.after(duration, () -> {
-            this.paused = false;
-            if (this.alive) {
-                List<CoordinatorInput> signals = new ArrayList<>(this.held);
-                this.held.clear();
-                if (duration.toSeconds() >= 4) {
-                    signals.addFirst(new CoordinatorInput.Resumed());
-                }
-                signals.add(new CoordinatorInput.Tick());
-                perform(this.coordinator.on(signals, this.clock.now()));
+        this.scheduler.after(duration, () -> resume(duration));
+    }
+
+    /** Pause until {@link #resume} is called. */
+    void pause() {
+        this.paused = true;
+    }
+
+    void resume(Duration pause) {
+        this.paused = false;
+        if (this.alive) {
+            List<CoordinatorInput> signals = new ArrayList<>(this.held);
+            this.held.clear();
+            if (pause.toSeconds() >= 4) {
+                signals.addFirst(new CoordinatorInput.Resumed());
             }
-        });
+            signals.add(new CoordinatorInput.Tick());
+            perform(this.coordinator.on(signals, this.clock.now()));
+        }
     }
 
     void crash() {
@@ -361,6 +380,7 @@ final class SimNode {
             case Effect.CallMap call -> this.mapCalls.call(call);
             case Effect.ScanMap scan -> this.mapCalls.scan(scan);
             case Effect.CallArbiter question -> this.simulation.arbiter().query(this, question);
+            case Effect.ReadArbiter _ -> this.simulation.arbiter().read(this);
             case Effect.Send(String to, Message.Hello hello) when this.earlierVersion -> send(new Effect.Send(to,
                     new Message.Hello(hello.member(), hello.reply(), hello.knowsVoters(), hello.missesMember(),
                             hello.informed(),
@@ -389,7 +409,9 @@ final class SimNode {
             case Effect.LogInfo _ -> {
             }
             case Effect.LogWarning warning -> this.simulation.note(this.name + ": " + warning.what());
-            case Effect.RemoveNode remove -> this.simulation.sides().remove(remove.node());
+            case Effect.RemoveNode remove -> this.simulation.sides().remove(this, remove.node());
+            case Effect.ForgetNode forget -> this.simulation.sides().forget(this, forget.node());
+            case Effect.SetMergePreference merge -> this.preference = merge.preference();
             case Effect.LogFailure report -> this.simulation.reported(report);
             case Effect.PublishEvent told -> traceEvent(told.event());
             case Effect.ContinueWork _ ->

@@ -42,6 +42,8 @@ final class Simulation {
      */
     private final Map<String, String> names = new HashMap<>();
 
+    private final Map<String, List<SimNode>> byPlace = new HashMap<>();
+
     private boolean keepsNodes;
 
     private long moves;
@@ -238,6 +240,12 @@ final class Simulation {
                 : moods.duringStart(() -> new SimNode(this, side, name, place, this.setup.settings(name)));
         note("join " + node.name());
         side.nodes().add(node);
+        List<SimNode> earlier = this.byPlace.computeIfAbsent(place, (_) -> new ArrayList<>());
+        if (this.setup.isArbitrated()) {
+            node.signal(new CoordinatorInput.CrashedPredecessors(
+                    earlier.stream().filter(SimNode::hasCrashed).map(SimNode::id).toList()));
+        }
+        earlier.add(node);
         if (this.setup.awaitsApplications()) {
             node.cordon(true);
         }

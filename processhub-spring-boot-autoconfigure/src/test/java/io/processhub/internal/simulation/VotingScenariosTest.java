@@ -144,7 +144,7 @@ class VotingScenariosTest {
             ChildKey key = stage.child(stage.c(), stage.b());
             Stream.of(stage.a(), stage.b())
                 .forEach((other) -> stage.simulation().network().cut(other, stage.c(), Duration.ofSeconds(30)));
-            stage.advance(millis);
+            stage.advance(12_000 + millis);
             stage.start(key, stage.c());
             stage.advance(3000);
             assertThat(stage.simulation().client().errors()).as("errors, %d ms after the cut", millis)

@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.PartitionToleranceStrategy;
 import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.protocol.ZoneAwareDistribution;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param heartbeatInterval Interval between a member's heartbeats, in whole seconds.
  * @param heartbeatTimeout Time without a heartbeat after which a member is considered
  * lost, in whole seconds. Values below 4s also remove members that have only paused.
+ * Follows from silence-timeout by default, or is 5s if that is not set and no hub needs a
+ * quorum.
+ * @param silenceTimeout Time for which a member may be paused or unreachable without
+ * losing its children, from 2s to 1m. Defaults to 10s. The defaults of heartbeat-timeout,
+ * processhub.save-timeout, processhub.durability.time-limit and the preset's lone-outage
+ * follow from it.
  * @param weight Share of the children that this member runs, relative to the other
  * members.
  * @param labels Labels that this member publishes to the other members.
@@ -55,7 +62,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("127.0.0.1") String bindAddress,
         @Nullable String advertisedAddress, @Nullable String name, @Nullable String secret,
         @DefaultValue("1") int backups, @DefaultValue Join join, @DefaultValue("1s") Duration heartbeatInterval,
-        @DefaultValue("5s") Duration heartbeatTimeout, @DefaultValue("1.0") double weight,
+        @Nullable Duration heartbeatTimeout, @Nullable Duration silenceTimeout, @DefaultValue("1.0") double weight,
         @DefaultValue Map<String, String> labels, @Nullable String memberName, @Nullable String zone,
         @DefaultValue Ssl ssl, @DefaultValue("false") boolean callOnly) {
 
@@ -177,9 +184,11 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      * @param applicationName supplies the cluster name if none is set
      * @param join the discovery mechanism
      * @param address the address on which this member listens
+     * @param strategies the partition tolerance strategies of all hubs
      * @throws IllegalArgumentException if a property is invalid
      */
-    public HazelcastSettings toSettings(Supplier<String> applicationName, HazelcastSettings.Join join, String address) {
+    public HazelcastSettings toSettings(Supplier<String> applicationName, HazelcastSettings.Join join, String address,
+            List<PartitionToleranceStrategy> strategies) {
         check(join != HazelcastSettings.Join.TCP || !this.join.members.isEmpty(), "join.members", this.join.members,
                 "at least one address, host:port, in tcp mode");
         if (join == HazelcastSettings.Join.TCP) {
@@ -190,8 +199,13 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
         HazelcastSettings defaults = HazelcastSettings.DEFAULT;
         int portCount = Math.clamp(LAST_PORT + 1L - this.port, 1, defaults.portCount());
         return new HazelcastSettings(nameOr(applicationName), address, this.port, portCount, join, this.join.members,
-                this.backups, this.heartbeatInterval, this.heartbeatTimeout, defaults.mergeInterval(),
-                defaults.callTimeout(), defaults.shutdownTimeout());
+                this.backups, this.heartbeatInterval, timeouts().heartbeatTimeout(strategies), defaults.mergeInterval(),
+                timeouts().callTimeout(), defaults.shutdownTimeout());
+    }
+
+    /** Return the timeouts that follow from the silence timeout. */
+    public SilenceTimeouts timeouts() {
+        return new SilenceTimeouts(this.silenceTimeout, this.heartbeatTimeout, this.heartbeatInterval);
     }
 
     /**
@@ -199,6 +213,7 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      * @throws IllegalArgumentException if a property is invalid
      */
     public void validateJoinWait() {
+        timeouts().validate();
         check(this.join.minMembers > 0, "join.min-members", this.join.minMembers, "1 or more");
         Duration wait = this.join.maxWait;
         check(wait == null || !wait.isNegative(), "join.max-wait", String.valueOf(wait), "0 or more");

@@ -2,10 +2,14 @@ package io.processhub.internal.autoconfigure.properties;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 
 import io.processhub.coordination.RecoverySettings;
 import io.processhub.durability.DurableTables;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -17,7 +21,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param initializeSchema When to create missing tables at application startup.
  * @param tablePrefix Prefix of the table names. May include a database schema.
  * @param timeLimit Maximum time to wait for the database to persist a start or stop
- * before the operation is rejected.
+ * before the operation is rejected. Also the timeout of the hub's other statements.
+ * Defaults to 90% of processhub.cluster.silence-timeout.
  * @param connections Maximum number of database connections that the hub opens outside
  * the pool of the DataSource. If 0, the hub borrows connections from that pool.
  * @param checkpointDelay Maximum time for which checkpoints are buffered so that they can
@@ -35,14 +40,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  */
 public record DurabilityProperties(@DefaultValue("none") Store store,
         @DefaultValue("embedded") SchemaInitialization initializeSchema,
-        @DefaultValue(DurableTables.PREFIX) String tablePrefix, @DefaultValue("3s") Duration timeLimit,
+        @DefaultValue(DurableTables.PREFIX) String tablePrefix, @Nullable Duration timeLimit,
         @DefaultValue("4") int connections, @DefaultValue("1s") Duration checkpointDelay,
         @DefaultValue("3s") Duration clusterSettle, @DefaultValue("500") int recoveryRate,
         @DefaultValue("24h") Duration keyRetention, @DefaultValue("30s") Duration transactionIdleTimeout) {
 
     private static final Duration MAX_CHECKPOINT_DELAY = Duration.ofHours(1);
 
-    private static final Duration MAX_TIME_LIMIT = Duration.ofSeconds(6);
+    private static final Duration MAX_TIME_LIMIT = Duration.ofMinutes(1);
 
     /** Where children are persisted. */
     public enum Store {
@@ -107,18 +112,32 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
         return this.checkpointDelay;
     }
 
+    DurabilityProperties withDefaultTimeLimit(Duration limit) {
+        return (this.timeLimit != null) ? this
+                : new DurabilityProperties(this.store, this.initializeSchema, this.tablePrefix, limit, this.connections,
+                        this.checkpointDelay, this.clusterSettle, this.recoveryRate, this.keyRetention,
+                        this.transactionIdleTimeout);
+    }
+
     /**
-     * Return the validated database timeout. It must be shorter than the timeout of a
-     * call to the registry map, so that a start is rejected instead of ending with an
-     * unknown outcome.
+     * Return the validated database timeout.
      * @throws IllegalArgumentException if it is invalid
      */
     public Duration checkedTimeLimit() {
-        if (!this.timeLimit.isPositive() || this.timeLimit.compareTo(MAX_TIME_LIMIT) > 0) {
+        if (this.timeLimit == null || !this.timeLimit.isPositive() || this.timeLimit.compareTo(MAX_TIME_LIMIT) > 0) {
             throw new IllegalArgumentException("time-limit: " + this.timeLimit + " (expected: more than 0, at most "
                     + MAX_TIME_LIMIT.toSeconds() + " s)");
         }
         return this.timeLimit;
+    }
+
+    /**
+     * Return the timeout of a call to the registry map. It outlasts the database's, so
+     * that a start is rejected instead of ending with an unknown outcome.
+     */
+    public Duration registryTimeout() {
+        return (this.store == Store.NONE) ? HazelcastRegistryMap.DEFAULT_TIMEOUT
+                : Collections.max(List.of(HazelcastRegistryMap.DEFAULT_TIMEOUT, checkedTimeLimit().plusSeconds(5)));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.processhub.internal.autoconfigure.properties;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
 import io.processhub.PartitionToleranceStrategy;
@@ -103,14 +104,16 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
      * @param loneOutage Maximum time for which the only member keeps running children
      * while the database is unreachable, and after which a new member replaces it. At
      * least three times processhub.lease-duration applies. If set, it is also the limit
-     * while a removed member is expected to return. Defaults to the outage, or to 8s with
-     * the database preset.
+     * while a removed member is expected to return. Defaults to the outage, or to
+     * processhub.cluster.silence-timeout with the database preset.
      */
     public record DatabaseOptions(@DefaultValue("2m") Duration outage, @Nullable Duration loneOutage) {
 
-        private PartitionToleranceStrategy toStrategy() {
+        private PartitionToleranceStrategy toStrategy(@Nullable Duration defaultLoneOutage) {
             DatabaseArbiter arbiter = new DatabaseArbiter(this.outage);
-            return (this.loneOutage != null) ? new LoneVoterArbiter(arbiter.outage(), this.loneOutage) : arbiter;
+            Duration lone = (this.loneOutage != null || defaultLoneOutage == null) ? this.loneOutage
+                    : Collections.min(List.of(defaultLoneOutage, this.outage));
+            return (lone != null) ? new LoneVoterArbiter(arbiter.outage(), lone) : arbiter;
         }
 
     }
@@ -123,13 +126,13 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
         return quorumSize;
     }
 
-    public @Nullable PartitionToleranceStrategy builtIn() {
+    @Nullable PartitionToleranceStrategy builtIn(@Nullable Duration defaultLoneOutage) {
         return switch (this.strategy) {
             case DIVERGENCE -> new Divergence();
             case STATIC_QUORUM -> this.staticQuorum.toStrategy();
             case DYNAMIC_QUORUM -> this.dynamicQuorum.toStrategy();
             case MAJORITY_QUORUM -> this.majorityQuorum.toStrategy();
-            case DATABASE -> this.database.toStrategy();
+            case DATABASE -> this.database.toStrategy(defaultLoneOutage);
             default -> null;
         };
     }

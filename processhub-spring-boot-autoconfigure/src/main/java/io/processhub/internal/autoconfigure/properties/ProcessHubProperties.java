@@ -5,7 +5,9 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
+import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.StateSerializer;
 import io.processhub.SynchronizationStrategy;
@@ -42,7 +44,9 @@ import org.springframework.util.unit.DataSize;
  * @param synchronization Propagation of registry changes to other members.
  * @param partitionTolerance Behavior during a network partition.
  * @param leaseDuration Time for which a member may keep running children after a quorum
- * last renewed its lease. While it differs between members, the shortest applies.
+ * last renewed its lease. Under the database strategy, a member that is repeatedly late
+ * obtains up to four times as long, at most 4s. While it differs between members, the
+ * shortest applies.
  * @param takeover Takeover of the children of a lost member.
  * @param restart Restarting children that end without being stopped.
  * @param durability Persistence of children across a restart of all members.
@@ -51,7 +55,7 @@ import org.springframework.util.unit.DataSize;
  * @param maxStateMemory Heap that active entities and states in memory may occupy on one
  * member. Defaults to half of the maximum heap size.
  * @param saveTimeout Maximum time to wait for the confirmation of a saved state or alarm,
- * and for loading an entity.
+ * and for loading an entity. Defaults to 95% of processhub.cluster.silence-timeout.
  * @param maxActiveEntities Number of active entities on one member above which the least
  * recently used ones are passivated.
  * @param maxConcurrentAlarms Number of alarms that one member runs at once. Keep it below
@@ -80,10 +84,9 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         @DefaultValue("1s") Duration leaseDuration, @DefaultValue Takeover takeover,
         @DefaultValue @NestedConfigurationProperty RestartProperties restart,
         @DefaultValue @NestedConfigurationProperty DurabilityProperties durability,
-        @DefaultValue("1MB") DataSize maxStateSize, @Nullable DataSize maxStateMemory,
-        @DefaultValue("5s") Duration saveTimeout, @DefaultValue("10000") int maxActiveEntities,
-        @DefaultValue("8") int maxConcurrentAlarms, @DefaultValue("10MB") DataSize maxMessageSize,
-        @DefaultValue @NestedConfigurationProperty CallProperties calls,
+        @DefaultValue("1MB") DataSize maxStateSize, @Nullable DataSize maxStateMemory, @Nullable Duration saveTimeout,
+        @DefaultValue("10000") int maxActiveEntities, @DefaultValue("8") int maxConcurrentAlarms,
+        @DefaultValue("10MB") DataSize maxMessageSize, @DefaultValue @NestedConfigurationProperty CallProperties calls,
         @DefaultValue @NestedConfigurationProperty MessageProperties messages,
         @DefaultValue VirtualThreads virtualThreads, @DefaultValue("1m") Duration startupTimeout,
         @DefaultValue("60s") Duration shutdownTimeout,
@@ -92,6 +95,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
 
     public ProcessHubProperties {
         children = List.copyOf(children);
+        durability = durability.withDefaultTimeLimit(cluster.timeouts().databaseTimeout());
     }
 
     /**
@@ -100,6 +104,12 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
      */
     public LeaseSettings toLease() {
         return new LeaseSettings(this.leaseDuration, this.takeover.trustConnectionRefused);
+    }
+
+    /** Return the selected partition tolerance strategy if it is a built-in one. */
+    public @Nullable PartitionToleranceStrategy builtInPartitionTolerance() {
+        return this.partitionTolerance
+            .builtIn((this.preset == Preset.DATABASE) ? this.cluster.timeouts().silence() : null);
     }
 
     /**
@@ -135,7 +145,8 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         return PropertyValidation
             .under("processhub",
                     () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover,
-                            new EntitySettings(clock, this.maxActiveEntities, this.saveTimeout,
+                            new EntitySettings(clock, this.maxActiveEntities,
+                                    Objects.requireNonNullElse(this.saveTimeout, this.cluster.timeouts().saveTimeout()),
                                     this.maxConcurrentAlarms, (this.maxStateMemory != null)
                                             ? this.maxStateMemory.toBytes() : EntitySettings.DEFAULT.maxMemory()),
                             limits));

@@ -34,14 +34,19 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
     /** The response if the hub does not run, but received the first message earlier. */
     public static final String ONLY_FIRST = "only-first";
 
+    /** The response to an {@link #inquiry} about a delivery that has not arrived. */
+    public static final String MISSING = "missing";
+
     /**
      * The serialized form.
      *
      * @param number the number of the first message, or 0 if it is sent only once
      * @param receipt the sender's {@link Receipts#receipt()}, or 0 for none
+     * @param batch the number that identifies copies of this delivery, or 0 if it has
+     * none
      */
     private record Content(String hubId, boolean urgent, List<byte[]> messages, long number, long receipt,
-            boolean oneWay) {
+            boolean oneWay, long batch) {
     }
 
     private Content content;
@@ -59,7 +64,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
      */
     public Delivery(String hubId, boolean urgent, List<? extends Payload> sent, long receipt) {
         this(new Content(hubId, urgent, sent.stream().map(Payload::bytes).toList(),
-                sent.isEmpty() ? 0 : sent.getFirst().number(), receipt, false));
+                sent.isEmpty() ? 0 : sent.getFirst().number(), receipt, false, 0));
     }
 
     private Delivery(Content content) {
@@ -68,7 +73,22 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     /** Create a delivery of one numbered message that has no response. */
     public static Delivery oneWay(String hubId, Payload sent, long receipt) {
-        return new Delivery(new Content(hubId, false, List.of(sent.bytes()), sent.number(), receipt, true));
+        return new Delivery(new Content(hubId, false, List.of(sent.bytes()), sent.number(), receipt, true, 0));
+    }
+
+    /** Return a copy that the receiver executes only once, however often it arrives. */
+    public Delivery numbered(long batch) {
+        return with(this.content.messages(), batch);
+    }
+
+    /** Return a small request for the response to a numbered delivery. */
+    public Delivery inquiry(long batch) {
+        return with(List.of(), batch);
+    }
+
+    private Delivery with(List<byte[]> messages, long batch) {
+        return new Delivery(new Content(this.content.hubId(), false, messages, this.content.number(),
+                this.content.receipt(), false, batch));
     }
 
     /** Return the key of a hub's listener in the Hazelcast instance's user context. */
@@ -93,7 +113,16 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
         // The next delivery must wait if another thread is still passing on a one-way
         // message.
         synchronized (receipts) {
+            long batch = this.content.batch();
+            Object earlier = (batch != 0) ? receipts.responseTo(batch) : null;
+            if (earlier != null || batch != 0 && this.content.messages().isEmpty()) {
+                this.response = (earlier != null) ? earlier : MISSING;
+                return;
+            }
             deliver(receipts);
+            if (batch != 0) {
+                receipts.responded(batch, this.response);
+            }
         }
     }
 

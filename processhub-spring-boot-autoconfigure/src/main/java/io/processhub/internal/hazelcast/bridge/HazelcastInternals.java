@@ -1,7 +1,12 @@
 package io.processhub.internal.hazelcast.bridge;
 
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
 import com.hazelcast.instance.BuildInfoProvider;
-import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import com.hazelcast.internal.util.AddressUtil;
 import com.hazelcast.internal.util.AddressUtil.AddressHolder;
 import com.hazelcast.internal.util.ThreadUtil;
@@ -14,6 +19,8 @@ public final class HazelcastInternals {
      * also the name of the logger for that warning.
      */
     public static final String INSTANCE_FACTORY = "com.hazelcast.instance.impl.HazelcastInstanceFactory";
+
+    private static final Map<String, Method> METHODS = new ConcurrentHashMap<>();
 
     private HazelcastInternals() {
     }
@@ -31,6 +38,22 @@ public final class HazelcastInternals {
     public static HostAndPort parseAddress(String entry, int defaultPort) {
         AddressHolder parts = AddressUtil.getAddressHolder(entry, defaultPort);
         return new HostAndPort(parts.getAddress(), parts.getPort());
+    }
+
+    /** Call a method that is not public and not overloaded. */
+    static Object invoke(Class<?> type, Object target, String name, Object... arguments) {
+        try {
+            Method method = METHODS.computeIfAbsent(type.getName() + "." + name,
+                    (_) -> Stream.of(type.getDeclaredMethods())
+                        .filter((found) -> found.getName().equals(name) && found.trySetAccessible())
+                        .findFirst()
+                        .orElseThrow());
+            return method.invoke(target, arguments);
+        }
+        catch (ReflectiveOperationException | NoSuchElementException ex) {
+            throw new IllegalStateException(
+                    "Failed to call " + type.getSimpleName() + "." + name + " in Hazelcast " + version(), ex);
+        }
     }
 
     public record HostAndPort(String host, int port) {

@@ -41,8 +41,10 @@ public final class MemberLauncher {
      */
     public static HazelcastInstance start(Config config, Callbacks callbacks,
             @Nullable MemberSocketInterceptor interceptor) {
-        return HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(),
+        HazelcastInstance member = HazelcastInstanceFactory.newHazelcastInstance(config, config.getInstanceName(),
                 new Context(callbacks, interceptor));
+        callbacks.started(member);
+        return member;
     }
 
     /** Called while a member starts, and whenever it searches for other members. */
@@ -50,6 +52,8 @@ public final class MemberLauncher {
 
         /** Called as soon as the member can log. */
         void starting(MemberNode node);
+
+        void started(HazelcastInstance member);
 
         /** Return the addresses to try, given those from a discovery strategy. */
         Collection<Address> discovered(MemberNode node, Collection<Address> addresses);
@@ -60,11 +64,24 @@ public final class MemberLauncher {
         /** Called after each attempt to join or to find another cluster. */
         void searched(MemberNode node);
 
+        /**
+         * Return whether to merge into the cluster at an address, as Hazelcast intends.
+         */
+        boolean mayMergeInto(Address target);
+
         /** Return what authenticates new connections, or {@code null} if TLS is off. */
         @Nullable Handshakes handshakes();
 
         /** Return whether to accept an incoming connection. */
         boolean acceptsConnection();
+
+    }
+
+    /** A joiner whose merges can also be started from outside. */
+    interface Merger {
+
+        /** Start a merge, unless the member list has changed or one has just started. */
+        void mergeInto(Address target, int memberListVersion);
 
     }
 
@@ -131,49 +148,10 @@ public final class MemberLauncher {
         @Override
         public @Nullable Joiner createJoiner(Node node) {
             Joiner joiner = super.createJoiner(node);
-            MemberNode member = new MemberNode(node);
             if (joiner instanceof DiscoveryJoiner) {
-                return new DiscoveryJoiner(node, node.discoveryService, usesPublicAddresses(node, member)) {
-
-                    @Override
-                    protected Collection<Address> getPossibleAddresses() {
-                        return Context.this.callbacks.discovered(member, super.getPossibleAddresses());
-                    }
-
-                    @Override
-                    public void doJoin() {
-                        super.doJoin();
-                        Context.this.callbacks.searched(member);
-                    }
-
-                    @Override
-                    public void searchForOtherClusters() {
-                        super.searchForOtherClusters();
-                        Context.this.callbacks.searched(member);
-                    }
-
-                };
+                return new DiscoveringJoiner(node, usesPublicAddresses(node, new MemberNode(node)), this.callbacks);
             }
-            return (joiner instanceof TcpIpJoiner) ? new TcpIpJoiner(node) {
-
-                @Override
-                protected Collection<Address> getPossibleAddresses() {
-                    return Context.this.callbacks.listed(member, super.getPossibleAddresses());
-                }
-
-                @Override
-                public void doJoin() {
-                    super.doJoin();
-                    Context.this.callbacks.searched(member);
-                }
-
-                @Override
-                public void searchForOtherClusters() {
-                    super.searchForOtherClusters();
-                    Context.this.callbacks.searched(member);
-                }
-
-            } : joiner;
+            return (joiner instanceof TcpIpJoiner) ? new ListJoiner(node, this.callbacks) : joiner;
         }
 
         /**
@@ -184,6 +162,92 @@ public final class MemberLauncher {
             return node.getProperties().getBoolean(ClusterProperty.DISCOVERY_SPI_PUBLIC_IP_ENABLED)
                     || AliasedDiscoveryConfigUtils.allUsePublicAddress(
                             AliasedDiscoveryConfigUtils.aliasedDiscoveryConfigsFrom(member.joinConfig()));
+        }
+
+    }
+
+    private static final class DiscoveringJoiner extends DiscoveryJoiner implements Merger {
+
+        private final Callbacks callbacks;
+
+        private final MemberNode member;
+
+        DiscoveringJoiner(Node node, boolean usesPublicAddresses, Callbacks callbacks) {
+            super(node, node.discoveryService, usesPublicAddresses);
+            this.callbacks = callbacks;
+            this.member = new MemberNode(node);
+        }
+
+        @Override
+        protected Collection<Address> getPossibleAddresses() {
+            return this.callbacks.discovered(this.member, super.getPossibleAddresses());
+        }
+
+        @Override
+        public void doJoin() {
+            super.doJoin();
+            this.callbacks.searched(this.member);
+        }
+
+        @Override
+        public void searchForOtherClusters() {
+            super.searchForOtherClusters();
+            this.callbacks.searched(this.member);
+        }
+
+        @Override
+        protected void startClusterMerge(Address target, int memberListVersion) {
+            if (this.callbacks.mayMergeInto(target)) {
+                mergeInto(target, memberListVersion);
+            }
+        }
+
+        @Override
+        public synchronized void mergeInto(Address target, int memberListVersion) {
+            super.startClusterMerge(target, memberListVersion);
+        }
+
+    }
+
+    private static final class ListJoiner extends TcpIpJoiner implements Merger {
+
+        private final Callbacks callbacks;
+
+        private final MemberNode member;
+
+        ListJoiner(Node node, Callbacks callbacks) {
+            super(node);
+            this.callbacks = callbacks;
+            this.member = new MemberNode(node);
+        }
+
+        @Override
+        protected Collection<Address> getPossibleAddresses() {
+            return this.callbacks.listed(this.member, super.getPossibleAddresses());
+        }
+
+        @Override
+        public void doJoin() {
+            super.doJoin();
+            this.callbacks.searched(this.member);
+        }
+
+        @Override
+        public void searchForOtherClusters() {
+            super.searchForOtherClusters();
+            this.callbacks.searched(this.member);
+        }
+
+        @Override
+        protected void startClusterMerge(Address target, int memberListVersion) {
+            if (this.callbacks.mayMergeInto(target)) {
+                mergeInto(target, memberListVersion);
+            }
+        }
+
+        @Override
+        public synchronized void mergeInto(Address target, int memberListVersion) {
+            super.startClusterMerge(target, memberListVersion);
         }
 
     }

@@ -1,31 +1,45 @@
 package io.processhub.internal.hazelcast.bridge;
 
 import java.lang.reflect.Field;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
+import com.hazelcast.cluster.impl.MemberImpl;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.MemberLeftException;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
+import com.hazelcast.internal.cluster.impl.MembershipManager;
+import com.hazelcast.internal.cluster.impl.SplitBrainJoinMessage;
+import com.hazelcast.internal.cluster.impl.SplitBrainJoinMessage.SplitBrainMergeCheckResult;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
+import com.hazelcast.internal.cluster.impl.operations.FetchMembersViewOp;
+import com.hazelcast.internal.cluster.impl.operations.SplitBrainMergeValidationOp;
 import com.hazelcast.internal.nio.Connection;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.partition.PartitionReplica;
@@ -34,13 +48,18 @@ import com.hazelcast.internal.partition.impl.PartitionStateManagerImpl;
 import com.hazelcast.internal.partition.membergroup.DefaultMemberGroup;
 import com.hazelcast.internal.partition.membergroup.MemberGroupFactory;
 import com.hazelcast.internal.server.ServerConnection;
+import com.hazelcast.internal.server.ServerConnectionManager;
 import com.hazelcast.internal.util.ConcurrencyUtil;
 import com.hazelcast.logging.LogListener;
+import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.partitiongroup.MemberGroup;
+import io.processhub.internal.runtime.Polling;
 import org.jspecify.annotations.Nullable;
 
 /** The local Hazelcast member, which may still be starting. */
 public final class MemberNode {
+
+    private static final Duration MERGE_CHECK_TIMEOUT = Duration.ofSeconds(2);
 
     private final Node node;
 
@@ -59,6 +78,13 @@ public final class MemberNode {
      */
     public static MemberNode of(HazelcastInstance member) {
         return new MemberNode(((HazelcastInstanceProxy) member).getOriginal().node);
+    }
+
+    /** Format an address as it appears in a member's ID. */
+    public static String format(InetSocketAddress address) {
+        // Remove the IPv6 zone ID, which is meaningful only on this machine.
+        String host = address.getAddress().getHostAddress().replaceFirst("%.*", "");
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     public Config config() {
@@ -134,6 +160,117 @@ public final class MemberNode {
     /** Treat a member as failed without waiting for the heartbeat timeout. */
     public void suspect(Member member, String reason) {
         this.node.getClusterService().suspectMember(member, reason, true);
+    }
+
+    /** Return the members, oldest first. */
+    public List<Member> members() {
+        return List.copyOf(this.node.getClusterService().getMembers());
+    }
+
+    /** Return whether this member removes and admits the others, or is about to. */
+    public boolean isMaster() {
+        return this.node.isMaster();
+    }
+
+    /** Return the members that this one treats as failed, but that are still listed. */
+    @SuppressWarnings("unchecked")
+    public List<Member> suspected() {
+        Collection<Member> all = (Collection<Member>) HazelcastInternals.invoke(MembershipManager.class,
+                this.node.getClusterService().getMembershipManager(), "getSuspectedMembers");
+        return all.isEmpty() ? List.of() : members().stream().filter(all::contains).toList();
+    }
+
+    /** Make another member treat a third one as failed. */
+    public CompletableFuture<?> report(Member failed, Member target) {
+        return this.node.getNodeEngine()
+            .getOperationService()
+            .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME,
+                    new Suspicion(failed.getUuid()).setCallerUuid(id()), target.getAddress())
+            .setAsync()
+            .setTryCount(1)
+            .invoke();
+    }
+
+    /**
+     * Stop waiting for a failed member to accept this one as the master. Hazelcast would
+     * wait for five seconds.
+     */
+    public void excludeFromMasterElection(Member failed) {
+        if (isMaster()) {
+            for (Invocation<?> call : this.node.getNodeEngine().getOperationService().getInvocationRegistry()) {
+                if (call.op instanceof FetchMembersViewOp && failed.getAddress()
+                    .equals(HazelcastInternals.invoke(Invocation.class, call, "getTargetAddress"))) {
+                    HazelcastInternals.invoke(Invocation.class, call, "notifyError", new MemberLeftException(failed));
+                }
+            }
+        }
+    }
+
+    /** Keep a member from being suspected, as if it had sent a heartbeat. */
+    public void vouchFor(Member member) {
+        ClusterServiceImpl cluster = this.node.getClusterService();
+        cluster.getClusterHeartbeatManager().onHeartbeat((MemberImpl) member, cluster.getClusterTime());
+    }
+
+    /**
+     * Return a value that changes whenever data arrives from a member, or {@code null} if
+     * there is no connection to it.
+     */
+    public @Nullable Long lastRead(Member member) {
+        return connections(member).stream()
+            .filter(Connection::isAlive)
+            .map(Connection::lastReadTimeMillis)
+            .reduce(Long::sum)
+            .orElse(null);
+    }
+
+    /** Replace the connections to a member. Data in flight is lost. */
+    public void reconnect(Member member, String reason) {
+        connections(member).forEach((connection) -> connection.close(reason, null));
+        this.node.getServer().getConnectionManager(EndpointQualifier.MEMBER).getOrConnect(member.getAddress());
+    }
+
+    private List<ServerConnection> connections(Member member) {
+        return this.node.getServer()
+            .getConnectionManager(EndpointQualifier.MEMBER)
+            .getAllConnections(member.getAddress());
+    }
+
+    /**
+     * Merge this member's cluster into that of the master at an address, if the two are
+     * separate and this one is the smaller. Blocks for a few seconds at most.
+     * @param preferred tests whether to merge whatever the sizes, given the other members
+     */
+    public void tryMerge(Address target, Predicate<Collection<Address>> preferred) throws InterruptedException {
+        if (!(this.node.getJoiner() instanceof MemberLauncher.Merger merger) || !isJoined() || !isMaster()) {
+            return;
+        }
+        ServerConnectionManager connections = this.node.getServer().getConnectionManager(EndpointQualifier.MEMBER);
+        connections.getOrConnect(target, true);
+        if (!Polling.await(() -> connections.get(target) != null, MERGE_CHECK_TIMEOUT)) {
+            return;
+        }
+        SplitBrainJoinMessage request = this.node.createSplitBrainJoinMessage();
+        try {
+            SplitBrainJoinMessage response = this.node.getNodeEngine()
+                .getOperationService()
+                .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, new SplitBrainMergeValidationOp(request),
+                        target)
+                .setTryCount(1)
+                .<SplitBrainJoinMessage>invoke()
+                .get(MERGE_CHECK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            SplitBrainMergeCheckResult result = this.node.getClusterService()
+                .getClusterJoinManager()
+                .shouldMerge(response);
+            if (result == SplitBrainMergeCheckResult.LOCAL_NODE_SHOULD_MERGE
+                    || result == SplitBrainMergeCheckResult.REMOTE_NODE_SHOULD_MERGE
+                            && preferred.test(response.getMemberAddresses())) {
+                merger.mergeInto(target, request.getMemberListVersion());
+            }
+        }
+        catch (ExecutionException | TimeoutException ex) {
+            this.node.getLogger(MemberNode.class).fine("Failed to check the cluster at " + target, ex);
+        }
     }
 
     /**

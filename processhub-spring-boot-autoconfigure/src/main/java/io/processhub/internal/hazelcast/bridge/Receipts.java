@@ -2,6 +2,8 @@ package io.processhub.internal.hazelcast.bridge;
 
 import java.util.concurrent.atomic.AtomicLong;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Tracks the numbered messages that one hub exchanges with one other node. A numbered
  * message may arrive twice, and is passed on at most once. An instance outlives the hub,
@@ -20,6 +22,10 @@ public final class Receipts {
 
     /** The highest number that this node has passed on or rejected. It is never 0. */
     private volatile long settled = 1;
+
+    private long lastBatch;
+
+    private Object lastResponse = false;
 
     public static long nextNumber() {
         return NUMBERS.incrementAndGet();
@@ -42,6 +48,19 @@ public final class Receipts {
     /** Return the receipt to send to the other node. */
     public long receipt() {
         return this.settled;
+    }
+
+    /**
+     * Return the response to a delivery that has already arrived, or {@code null}. The
+     * sender no longer waits for any but the last.
+     */
+    synchronized @Nullable Object responseTo(long batch) {
+        return (batch <= this.lastBatch) ? this.lastResponse : null;
+    }
+
+    synchronized void responded(long batch, Object response) {
+        this.lastBatch = batch;
+        this.lastResponse = response;
     }
 
     /** Record an incoming number, and return whether it is new. */

@@ -19,6 +19,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleListener;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster.Listener;
@@ -53,6 +54,11 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     private volatile boolean merging;
 
+    private volatile boolean evicted;
+
+    /** Whether the current merge may end before this node's maps have been merged. */
+    private volatile boolean mergesStaleMaps;
+
     private String lastSelf = "";
 
     private List<String> lastNodes = List.of();
@@ -85,12 +91,31 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         try {
             while (!this.closed && this.hazelcast.getLifecycleService().isRunning()) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                if (this.merging && this.mergesStaleMaps && hasRejoined()) {
+                    publishNodesAfterMerge();
+                }
             }
             publishShutdown("Hazelcast has shut down unexpectedly, possibly because it ran out of memory");
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private synchronized boolean hasRejoined() {
+        MemberNode node = MemberNode.of(this.hazelcast);
+        return node.isJoined() && node.clusterSize() > 1
+                && node.members()
+                    .stream()
+                    .anyMatch((member) -> member.localMember() && !id(member).equals(this.lastSelf));
+    }
+
+    /**
+     * Record whether the other members have evicted this one. They have then taken over
+     * its children already, so it need not wait until its maps have been merged.
+     */
+    void setEvicted(boolean evicted) {
+        this.evicted = evicted;
     }
 
     /**
@@ -127,7 +152,10 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     @Override
     public void stateChanged(LifecycleEvent event) {
         switch (event.getState()) {
-            case MERGING -> this.merging = true;
+            case MERGING -> {
+                this.mergesStaleMaps = this.evicted;
+                this.merging = true;
+            }
             case MERGED -> publishNodesAfterMerge();
             case MERGE_FAILED ->
                 publishShutdown("Hazelcast could not merge with the rest of the cluster after a network partition");
@@ -188,8 +216,10 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      * have changed, but the maps now contain the data of both sides.
      */
     private synchronized void publishNodesAfterMerge() {
-        // This node has a new ID, so its queues and their receipts no longer apply.
-        this.present.accept(List.of());
+        if (this.merging) {
+            // This node has a new ID, so its queues and their receipts no longer apply.
+            this.present.accept(List.of());
+        }
         this.merging = false;
         this.lastNodes = List.of();
         publishNodes();

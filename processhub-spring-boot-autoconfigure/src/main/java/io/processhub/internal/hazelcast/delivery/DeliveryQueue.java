@@ -21,10 +21,10 @@ import org.slf4j.Logger;
  * arrives, or none arrives in time, the next delivery begins with a copy of that message.
  * No message therefore waits for a receipt or overtakes a one-way message.
  * <p>
- * If a delivery is not acknowledged within a timeout, the next one is sent anyway,
- * because Hazelcast would take about 15 s to report a broken connection. The
- * unacknowledged delivery may then still arrive, out of order. This class is thread-safe
- * and never blocks.
+ * If a delivery that is not {@linkplain RepeatedDelivery repeated} is not acknowledged
+ * within a timeout, the next one is sent anyway, because Hazelcast would take long to
+ * report a broken connection. The unacknowledged delivery may then still arrive, out of
+ * order. This class is thread-safe and never blocks.
  */
 final class DeliveryQueue {
 
@@ -137,7 +137,9 @@ final class DeliveryQueue {
         List<Parcel> parcels = next();
         if (!parcels.isEmpty()) {
             CompletableFuture<?> begun = begin(parcels);
-            this.timer.watch(begun);
+            if (this.urgent || !this.carrier.repeats()) {
+                this.timer.watch(begun);
+            }
             begun.whenComplete((delivered, failure) -> {
                 this.oneWayAllowed = Boolean.TRUE.equals(delivered) && parcels.size() <= 2;
                 if (failure != null) {

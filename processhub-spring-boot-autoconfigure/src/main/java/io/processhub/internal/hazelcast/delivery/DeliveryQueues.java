@@ -48,6 +48,13 @@ record DeliveryQueues(DeliveryQueue votes, DeliveryQueue others) {
 
         Receipts receipts();
 
+        /**
+         * Return whether deliveries that are not urgent are repeated until they arrive.
+         */
+        default boolean repeats() {
+            return false;
+        }
+
     }
 
     static DeliveryQueues to(String node, Carrier carrier) {

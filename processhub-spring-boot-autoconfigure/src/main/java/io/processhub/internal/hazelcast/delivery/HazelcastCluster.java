@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast.delivery;
 
-import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -20,7 +19,9 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.processhub.internal.hazelcast.bridge.Delivery;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.bridge.Receipts;
+import io.processhub.internal.hazelcast.recovery.ClusterRecovery;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.runtime.Cluster;
@@ -41,8 +42,6 @@ public final class HazelcastCluster implements Cluster {
 
     /** The member attribute that announces a node's protocol version. */
     static final String PROTOCOL = "processhub.protocol";
-
-    private static final String CALL_ONLY = "processhub.call-only";
 
     private static final String PEERS = "processhub.peers";
 
@@ -78,11 +77,11 @@ public final class HazelcastCluster implements Cluster {
      * other members.
      */
     public static void makeCallOnly(Config config) {
-        config.setLiteMember(true).getMemberAttributeConfig().setAttribute(CALL_ONLY, "true");
+        ClusterRecovery.makeCallOnly(config);
     }
 
     public static boolean isCallOnly(Member member) {
-        return member.getAttribute(CALL_ONLY) != null;
+        return ClusterRecovery.isCallOnly(member);
     }
 
     @Override
@@ -133,6 +132,7 @@ public final class HazelcastCluster implements Cluster {
             this.watch = null;
             try {
                 opened.close();
+                prefer(MergePreference.NONE);
                 this.hazelcast.getUserContext().remove(Delivery.address(this.hubId));
             }
             catch (HazelcastInstanceNotActiveException ex) {
@@ -143,10 +143,7 @@ public final class HazelcastCluster implements Cluster {
 
     @Override
     public String address() {
-        InetSocketAddress address = this.hazelcast.getCluster().getLocalMember().getSocketAddress();
-        // Remove the IPv6 zone ID, which is meaningful only on this machine.
-        String host = address.getAddress().getHostAddress().replaceFirst("%.*", "");
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+        return MemberNode.format(this.hazelcast.getCluster().getLocalMember().getSocketAddress());
     }
 
     @Override
@@ -194,12 +191,14 @@ public final class HazelcastCluster implements Cluster {
 
     /**
      * Only Hazelcast's oldest member can remove a node, and coordinators do not see it if
-     * it only calls.
+     * it only calls. In this version, the oldest worker makes it do so.
      */
     private boolean sendToCallOnlyMaster(Message message) {
-        Optional<Member> master = (message instanceof VotingMessage.RemovalRequest)
-                ? this.hazelcast.getCluster().getMembers().stream().findFirst().filter(HazelcastCluster::isCallOnly)
-                : Optional.empty();
+        Optional<Member> master = (message instanceof VotingMessage.RemovalRequest) ? this.hazelcast.getCluster()
+            .getMembers()
+            .stream()
+            .findFirst()
+            .filter((oldest) -> isCallOnly(oldest) && !ClusterRecovery.runsOn(oldest)) : Optional.empty();
         master.ifPresent((oldest) -> send(oldest.getUuid().toString(), message));
         return master.isPresent();
     }
@@ -237,7 +236,24 @@ public final class HazelcastCluster implements Cluster {
     public void remove(String node) {
         Member member = member(node);
         if (member != null) {
-            MemberNode.of(this.hazelcast).suspect(member, "too few members can reach it");
+            ClusterRecovery.expel(MemberNode.of(this.hazelcast), member, "too few members can reach it");
+        }
+    }
+
+    @Override
+    public void forget(String node) {
+        Member member = member(node);
+        if (member != null) {
+            MemberNode.of(this.hazelcast).suspect(member, "it has removed this member");
+        }
+    }
+
+    @Override
+    public void prefer(MergePreference preference) {
+        ClusterRecovery.prefer(this.hazelcast, this.hubId, preference);
+        ClusterWatch opened = this.watch;
+        if (opened != null) {
+            opened.setEvicted(!preference.voters().isEmpty());
         }
     }
 
@@ -313,8 +329,14 @@ public final class HazelcastCluster implements Cluster {
 
         private final Receipts receipts;
 
+        private final boolean repeats;
+
+        private final DeliveryTimer inquiries = new DeliveryTimer(RepeatedDelivery.INTERVAL);
+
         Link(String node) {
             this.node = node;
+            Member member = member(node);
+            this.repeats = member != null && ClusterRecovery.runsOn(member);
             this.receipts = this.local.receipts(HazelcastCluster.this.hubId, UUID.fromString(node));
         }
 
@@ -329,8 +351,13 @@ public final class HazelcastCluster implements Cluster {
             List<Parcel> parcels = this.localId.equals(this.local.id()) ? queued
                     : queued.stream().filter((parcel) -> parcel.number() == 0).toList();
             CompletableFuture<Object> answer = new CompletableFuture<>();
-            invoke(this.node, new Delivery(HazelcastCluster.this.hubId, urgent, parcels, this.receipts.receipt()),
-                    answer);
+            Delivery delivery = new Delivery(HazelcastCluster.this.hubId, urgent, parcels, this.receipts.receipt());
+            if (this.repeats && !urgent && !parcels.isEmpty()) {
+                new RepeatedDelivery(delivery, this::attempt, this.inquiries, answer).start();
+            }
+            else {
+                invoke(this.node, delivery, answer);
+            }
             answer.thenAccept((response) -> {
                 if (!response.equals(true)) {
                     absent(this.node);
@@ -340,6 +367,22 @@ public final class HazelcastCluster implements Cluster {
             // Return a copy, because the queue fails the returned future on timeout. The
             // callback above must still run if the response arrives after that timeout.
             return answer.copy();
+        }
+
+        private CompletableFuture<Object> attempt(Delivery delivery) {
+            CompletableFuture<Object> response = new CompletableFuture<>();
+            if (this.localId.equals(this.local.id())) {
+                invoke(this.node, delivery, response);
+            }
+            else {
+                response.completeExceptionally(new IllegalStateException("This node has merged into another cluster"));
+            }
+            return response;
+        }
+
+        @Override
+        public boolean repeats() {
+            return this.repeats;
         }
 
         @Override

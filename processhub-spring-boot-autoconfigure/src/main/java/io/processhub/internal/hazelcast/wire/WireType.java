@@ -9,7 +9,7 @@ import com.hazelcast.nio.serialization.HazelcastSerializationException;
 public enum WireType {
 
     BUCKET, APPLY_COMMANDS, STORE_ROWS, ROW_LIST, DELIVERY, MERGE_POLICY, STATE, STATE_BATCH, APPLY_STATE_COMMANDS,
-    STORE_STATES, STATE_MERGE_POLICY, READ_IF_DIFFERENT, STATE_KEY, DUE_ALARM_PREDICATE, ENTITY_SCAN;
+    STORE_STATES, STATE_MERGE_POLICY, READ_IF_DIFFERENT, STATE_KEY, DUE_ALARM_PREDICATE, ENTITY_SCAN, SUSPICION;
 
     /** The ID of ProcessHub's serialization factory in a Hazelcast instance. */
     public static final int FACTORY_ID = 0x5048;

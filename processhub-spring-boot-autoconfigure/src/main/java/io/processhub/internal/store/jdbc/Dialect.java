@@ -113,6 +113,16 @@ public enum Dialect {
         return this.millis;
     }
 
+    /** Return the SQL condition that the server is not a replica, which may lag. */
+    String isPrimary() {
+        return switch (this) {
+            case H2 -> "not readonly()";
+            case POSTGRESQL -> "not pg_is_in_recovery()";
+            case MYSQL, MARIADB ->
+                "concat(@@global.read_only) in ('0', 'OFF') and concat(@@global.innodb_read_only) in ('0', 'OFF')";
+        };
+    }
+
     public boolean isMySqlFamily() {
         return this == MYSQL || this == MARIADB;
     }

@@ -135,6 +135,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         throw new SQLFeatureNotSupportedException("The hub's pool uses only the credentials of its DataSource");
     }
 
+    /** Return the source of connections outside this pool. */
+    DataSource driver() {
+        return this.driver;
+    }
+
     /** Close the idle connections, which an outage has probably broken too. */
     void closeIdle() {
         for (Pooled pooled = this.idle.poll(); pooled != null; pooled = this.idle.poll()) {

@@ -20,16 +20,20 @@ import io.processhub.ChildRecord;
 import io.processhub.Json;
 import io.processhub.internal.protocol.StartFencing;
 import io.processhub.internal.runtime.ChildTable;
+import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table of a hub's registry records, with one row per child. Each save is one
- * transaction.
+ * The table of a hub's registry records, with one row per child. Each save is atomic.
+ * Concurrent saves share a transaction, so that slow commits do not add up.
  */
 public final class JdbcChildTable implements ChildTable {
+
+    /** The assumed size of a row without its arguments, which limits a batch. */
+    private static final int ROW_BYTES = 512;
 
     private final SqlExecutor executor;
 
@@ -42,6 +46,8 @@ public final class JdbcChildTable implements ChildTable {
     private final WriteMonitor monitor;
 
     private final Set<Integer> suspectBuckets = ConcurrentHashMap.newKeySet();
+
+    private final SharedRequests<SqlExecutor.Work<Boolean>, Boolean> saves = new SharedRequests<>(this::saveTogether);
 
     /**
      * Create a table. The database is not accessed yet.
@@ -101,21 +107,47 @@ public final class JdbcChildTable implements ChildTable {
         List<ChildRecord> deleted = forgotten.stream().filter((row) -> !this.retainedKeys.contains(row.key())).toList();
         // Concurrent transactions that lock rows in the same order cannot deadlock.
         List<ChildRecord> sorted = written.stream().sorted(Comparator.comparing(ChildRecord::key)).toList();
+        SqlExecutor.Work<Boolean> save = (session) -> {
+            for (List<ChildRecord> part : session.split(sorted, JdbcChildTable::size)) {
+                write(session, bucket, part, rule);
+            }
+            for (List<ChildRecord> part : session.split(deleted, (_) -> 0)) {
+                delete(session, bucket, part);
+            }
+            return true;
+        };
         try {
-            this.executor.inTransaction((session) -> {
-                for (List<ChildRecord> part : session.split(sorted,
-                        (row) -> (row.spec().args() instanceof Json args) ? args.text().length() : 0)) {
-                    write(session, bucket, part, rule);
-                }
-                for (List<ChildRecord> part : session.split(deleted, (_) -> 0)) {
-                    delete(session, bucket, part);
-                }
-                return true;
-            });
+            if (!this.saves.execute(save, sorted.stream().mapToInt((row) -> size(row) + ROW_BYTES).sum())) {
+                this.executor.inTransaction(save);
+            }
         }
         catch (RuntimeException ex) {
             this.suspectBuckets.add(bucket);
             throw ex;
+        }
+    }
+
+    private static int size(ChildRecord row) {
+        return (row.spec().args() instanceof Json args) ? args.text().length() : 0;
+    }
+
+    /**
+     * Commit saves, or return false if one may have caused the rollback of the others.
+     */
+    private boolean saveTogether(List<SqlExecutor.Work<Boolean>> batch) {
+        try {
+            return this.executor.inTransaction((session) -> {
+                for (SqlExecutor.Work<Boolean> save : batch) {
+                    save.run(session);
+                }
+                return true;
+            });
+        }
+        catch (NotStoredException ex) {
+            if (batch.size() == 1) {
+                throw ex;
+            }
+            return false;
         }
     }
 

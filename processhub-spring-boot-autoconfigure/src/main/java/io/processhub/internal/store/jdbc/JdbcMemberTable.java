@@ -5,7 +5,10 @@ import java.util.List;
 
 import io.processhub.internal.runtime.MemberTable;
 
-/** The rows of one cluster in {@code PROCESSHUB_MEMBER}. */
+/**
+ * The rows of one cluster in {@code PROCESSHUB_MEMBER}. Each is rewritten every second,
+ * so no write needs to be durable.
+ */
 public record JdbcMemberTable(SqlExecutor executor, String table, String cluster) implements MemberTable {
 
     @Override
@@ -13,6 +16,7 @@ public record JdbcMemberTable(SqlExecutor executor, String table, String cluster
         Object[] values = { entry.address(), entry.node(), entry.callOnly(), entry.certificates(), this.cluster,
                 entry.id() };
         this.executor.execute((session) -> {
+            session.skipFlush();
             String now = session.dialect().millis();
             return session.update(new Sql("update " + this.table + " set seen_at = " + now
                     + ", address = ?, node_id = ?, call_only = ?, certificates = ? where cluster_name = ? and member_id = ?",
@@ -36,9 +40,11 @@ public record JdbcMemberTable(SqlExecutor executor, String table, String cluster
 
     @Override
     public void delete(List<String> ids) {
-        this.executor.execute((session) -> session
-            .update(new Sql("delete from " + this.table + " where cluster_name = ? and ", this.cluster).in("member_id",
-                    ids)));
+        this.executor.execute((session) -> {
+            session.skipFlush();
+            return session.update(new Sql("delete from " + this.table + " where cluster_name = ? and ", this.cluster)
+                .in("member_id", ids));
+        });
     }
 
 }

@@ -22,6 +22,7 @@ public record JdbcPresenceTable(SqlExecutor executor, String table, String hubId
         Object[] values = { (entry.address() + " " + entry.node()).getBytes(StandardCharsets.UTF_8), scope(),
                 entry.id() };
         this.executor.execute((session) -> {
+            session.skipFlush();
             String now = session.dialect().millis();
             // No other process can use an in-memory database.
             return session.location().startsWith("jdbc:h2:mem:")
@@ -45,8 +46,11 @@ public record JdbcPresenceTable(SqlExecutor executor, String table, String hubId
 
     @Override
     public void delete(List<String> ids) {
-        this.executor.execute((session) -> session
-            .update(new Sql("delete from " + this.table + " where hub_id = ? and ", scope()).in("child_key", ids)));
+        this.executor.execute((session) -> {
+            session.skipFlush();
+            return session
+                .update(new Sql("delete from " + this.table + " where hub_id = ? and ", scope()).in("child_key", ids));
+        });
     }
 
 }

@@ -1,6 +1,5 @@
 package io.processhub.internal.store.jdbc;
 
-import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * Aborts the connections of children's transactions that the database no longer knows. A
@@ -30,12 +27,6 @@ import org.springframework.util.ReflectionUtils;
 final class SessionWatchdog {
 
     private static final Logger log = EscapingLogger.of(SessionWatchdog.class);
-
-    /**
-     * The methods with which the PostgreSQL, MariaDB and MySQL drivers return the
-     * server's ID of a session.
-     */
-    private static final List<String> ID_METHODS = List.of("getBackendPID", "getThreadId", "getId");
 
     private final SqlExecutor executor;
 
@@ -95,17 +86,6 @@ final class SessionWatchdog {
         return physical;
     }
 
-    private static long idOf(Connection physical) {
-        for (String name : ID_METHODS) {
-            Method method = ClassUtils.getMethodIfAvailable(physical.getClass(), name);
-            if (method != null && method.trySetAccessible()
-                    && ReflectionUtils.invokeMethod(method, physical) instanceof Number id) {
-                return id.longValue();
-            }
-        }
-        return -1;
-    }
-
     /**
      * Abort the dead connections, and return whether another server has taken over since
      * the last call.
@@ -137,11 +117,11 @@ final class SessionWatchdog {
                     .forEach((row) -> running.put(row.getKey(), row.getValue()));
                 // A proxy such as PgBouncer gives the driver an ID of its own.
                 Connection reference = physical(session.connection());
-                String user = (idOf(reference) == own.getValue()) ? this.users.get(reference) : null;
+                String user = (ServerSessions.idOf(reference) == own.getValue()) ? this.users.get(reference) : null;
                 for (Watch watch : old) {
                     Connection physical = watch.physical;
                     judge(watch, (physical != null && user != null && user.equals(this.users.get(physical)))
-                            ? idOf(physical) : -1, running);
+                            ? ServerSessions.idOf(physical) : -1, running);
                 }
             }
             return changed;

@@ -20,6 +20,7 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.runtime.RunningTime;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,8 @@ public final class SqlExecutor {
      */
     private static final Duration ABORT_DELAY = Duration.ofSeconds(1);
 
+    private static final Duration MAX_COMMIT_GRACE = Duration.ofSeconds(3);
+
     private static final int MIN_ATTEMPTS = 3;
 
     private final ExecutorService threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS,
@@ -65,6 +68,9 @@ public final class SqlExecutor {
     private final Duration workLimit;
 
     private volatile @Nullable Dialect dialect;
+
+    /** How long the last commit took, in nanoseconds. */
+    private volatile long commitTime;
 
     private volatile Outage outage = new Outage("", System.nanoTime());
 
@@ -95,7 +101,7 @@ public final class SqlExecutor {
     /**
      * Create an executor.
      * @param limit the timeout for obtaining a connection; conflicts are retried for a
-     * tenth of it
+     * tenth of it, or for up to half of it while commits are slow
      * @param workLimit the timeout for work that has obtained a connection
      */
     public SqlExecutor(DataSource database, Duration limit, Duration workLimit) {
@@ -115,7 +121,7 @@ public final class SqlExecutor {
             T result = work.run(session);
             session.commit();
             return result;
-        }, this.limit);
+        }, MAX_COMMIT_GRACE.compareTo(this.limit) < 0 ? MAX_COMMIT_GRACE : this.limit);
     }
 
     /**
@@ -138,12 +144,11 @@ public final class SqlExecutor {
         Future<T> result = this.threads.submit(() -> operation.runWithRetry(work));
         try {
             try {
-                return result.get(this.limit.toNanos(), TimeUnit.NANOSECONDS);
+                return RunningTime.get(result, this.limit);
             }
             catch (TimeoutException ex) {
-                return result.get(operation.extraTime()
-                    .plus((operation.commits.get() > 0) ? commitGrace : Duration.ZERO)
-                    .toNanos(), TimeUnit.NANOSECONDS);
+                return RunningTime.get(result,
+                        operation.extraTime().plus((operation.commits.get() > 0) ? commitGrace : Duration.ZERO));
             }
         }
         catch (TimeoutException ex) {
@@ -163,6 +168,11 @@ public final class SqlExecutor {
             operation.abandon(result);
             throw operation.failure("interrupted");
         }
+    }
+
+    /** A row stays locked for as long as another writer's commit takes. */
+    private long conflictTimeout() {
+        return Math.clamp(3 * this.commitTime, this.limit.toNanos() / 10, this.limit.toNanos() / 2);
     }
 
     private String poolName() {
@@ -228,7 +238,7 @@ public final class SqlExecutor {
         private final AtomicInteger commits = new AtomicInteger();
 
         <T> T runWithRetry(Work<T> work) throws SQLException, InterruptedException {
-            long end = System.nanoTime() + SqlExecutor.this.limit.toNanos() / 10;
+            long begin = System.nanoTime();
             long delay = 5;
             for (int attempt = 1;; attempt++) {
                 try {
@@ -236,7 +246,7 @@ public final class SqlExecutor {
                 }
                 catch (SQLException ex) {
                     if (SqlFailure.of(ex) != SqlFailure.CONFLICT
-                            || attempt >= MIN_ATTEMPTS && System.nanoTime() - end > 0) {
+                            || attempt >= MIN_ATTEMPTS && System.nanoTime() - begin > conflictTimeout()) {
                         throw ex;
                     }
                 }
@@ -306,7 +316,10 @@ public final class SqlExecutor {
                 this.commits.incrementAndGet();
             }
             try {
-                return commit.send();
+                long begin = System.nanoTime();
+                int count = commit.send();
+                SqlExecutor.this.commitTime = System.nanoTime() - begin;
+                return count;
             }
             catch (SQLException ex) {
                 if (SqlFailure.of(ex) != SqlFailure.UNAVAILABLE) {
@@ -344,8 +357,15 @@ public final class SqlExecutor {
             }
             // An interrupt during a statement would close an H2 file database.
             CompletableFuture.delayedExecutor(ABORT_DELAY.toNanos(), TimeUnit.NANOSECONDS, SqlExecutor.this.threads)
-                .execute(this::abort);
+                .execute(() -> {
+                    ServerSessions.awaitIdle(SqlExecutor.this.database, this::connection);
+                    abort();
+                });
             return true;
+        }
+
+        private synchronized @Nullable Connection connection() {
+            return this.connection;
         }
 
         /**

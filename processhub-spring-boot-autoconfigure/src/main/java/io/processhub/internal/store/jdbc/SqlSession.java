@@ -56,6 +56,10 @@ public final class SqlSession {
     /** Settings to send to PostgreSQL together with the next statement. */
     private String settings = "";
 
+    private long lockTimeoutMillis = 10;
+
+    private boolean flushes = true;
+
     /** Reads one row of a result. */
     public interface RowReader<T> {
 
@@ -234,8 +238,19 @@ public final class SqlSession {
      * plan that was cached for a small table stays in use while the table grows.
      */
     private String postgresSettings() {
-        return "set local lock_timeout = 10; set local enable_seqscan = off; set local statement_timeout = "
-                + this.timeout.toMillis();
+        return "set local lock_timeout = " + this.lockTimeoutMillis
+                + "; set local enable_seqscan = off; set local statement_timeout = " + this.timeout.toMillis()
+                + (this.flushes ? "" : "; set local synchronous_commit = off");
+    }
+
+    /** Make statements queue for locked rows until their timeout. */
+    void waitForLocks() {
+        this.lockTimeoutMillis = this.timeout.toMillis();
+    }
+
+    /** Let PostgreSQL commit without waiting for its disk or standby. */
+    void skipFlush() {
+        this.flushes = false;
     }
 
     private int timeoutSeconds() {

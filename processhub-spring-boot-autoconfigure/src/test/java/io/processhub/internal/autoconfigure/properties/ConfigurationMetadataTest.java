@@ -25,7 +25,9 @@ class ConfigurationMetadataTest {
             "processhub.partition-tolerance.database.lone-outage", "processhub.cluster.join.members",
             "processhub.cluster.join.kubernetes", "processhub.cluster.ssl.bundle",
             "processhub.cluster.ssl.allowed-names", "processhub.partition-tolerance.static-quorum.quorum-size",
-            "processhub.partition-tolerance.dynamic-quorum.quorum-size", "processhub.cluster.zone");
+            "processhub.partition-tolerance.dynamic-quorum.quorum-size", "processhub.cluster.zone",
+            "processhub.cluster.heartbeat-timeout", "processhub.cluster.silence-timeout", "processhub.save-timeout",
+            "processhub.durability.time-limit");
 
     private final JsonNode metadata = read();
 

@@ -27,6 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.awaitility.Awaitility.await;
 
 /** Tests that the arbiter must pass on every supported database. */
 abstract class ArbiterContract {
@@ -93,6 +94,23 @@ abstract class ArbiterContract {
             .isEqualTo(second);
         assertThat(ask(this.one, 2, voterSet(3), Duration.ZERO)).extracting(ArbiterRecord::voterSet)
             .isEqualTo(voterSet(3));
+    }
+
+    @Test
+    void aReadOnItsOwnConnectionSeesTheLatestRecord() {
+        JdbcArbiter reader = new JdbcArbiter(this.database, TABLES, this.hub, TIMEOUT, true);
+        try {
+            for (long number = 1; number <= 2; number++) {
+                VoterSet next = voterSet(number, "a");
+                ask(this.one, number - 1, next, Duration.ZERO);
+                assertThat(await().ignoreExceptions()
+                    .until(() -> reader.read().toCompletableFuture().join(), Objects::nonNull)
+                    .voterSet()).isEqualTo(next);
+            }
+        }
+        finally {
+            reader.release();
+        }
     }
 
     @Test

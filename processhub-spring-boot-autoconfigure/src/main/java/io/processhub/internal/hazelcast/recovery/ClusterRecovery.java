@@ -1,0 +1,133 @@
+package io.processhub.internal.hazelcast.recovery;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+
+import com.hazelcast.cluster.Address;
+import com.hazelcast.cluster.Member;
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.protocol.MergePreference;
+import io.processhub.internal.runtime.Threads;
+import org.slf4j.Logger;
+
+/**
+ * Watches the other members on behalf of one Hazelcast member, and runs the classes of
+ * this package on two threads that end with that member. Thread-safe.
+ */
+public final class ClusterRecovery {
+
+    /** The member attribute and user context key that announce this class. */
+    private static final String KEY = "processhub.recovery";
+
+    private static final String CALL_ONLY = "processhub.call-only";
+
+    private static final Duration INTERVAL = Duration.ofMillis(100);
+
+    private static final Logger log = EscapingLogger.of(ClusterRecovery.class);
+
+    private final Duration heartbeatInterval;
+
+    private final MergeSearch merges;
+
+    /**
+     * Prepare the configuration of a member that is about to start.
+     * @param discovered supplies the addresses that discovery has found last
+     */
+    public ClusterRecovery(Config config, Duration heartbeatInterval, Supplier<List<Address>> discovered) {
+        this.heartbeatInterval = heartbeatInterval;
+        this.merges = new MergeSearch(discovered);
+        config.getMemberAttributeConfig().setAttribute(KEY, "true");
+        config.getUserContext().put(KEY, this);
+        if (config.getMemberAttributeConfig().getAttribute(CALL_ONLY) != null) {
+            CallOnlyDeference.configure(config);
+        }
+    }
+
+    /** Make a Hazelcast member store no data and take no decisions. */
+    public static void makeCallOnly(Config config) {
+        config.setLiteMember(true).getMemberAttributeConfig().setAttribute(CALL_ONLY, "true");
+    }
+
+    public static boolean isCallOnly(Member member) {
+        return member.getAttribute(CALL_ONLY) != null;
+    }
+
+    /** Return whether a member runs this class, which earlier versions lack. */
+    public static boolean runsOn(Member member) {
+        return member.getAttribute(KEY) != null;
+    }
+
+    /** Remove a member from the cluster, whichever member is the master. */
+    public static void expel(MemberNode node, Member failed, String reason) {
+        for (Member other : node.members()) {
+            if (!other.localMember() && !other.equals(failed) && runsOn(other)) {
+                var _ = node.report(failed, other);
+            }
+        }
+        node.suspect(failed, reason);
+    }
+
+    /** Record a hub's preference. Has no effect if the application started the member. */
+    public static void prefer(HazelcastInstance hazelcast, String hubId, MergePreference preference) {
+        if (hazelcast.getUserContext().get(KEY) instanceof ClusterRecovery recovery) {
+            recovery.merges.prefer(hubId, preference);
+        }
+    }
+
+    /** Return whether to merge into the cluster at an address, as Hazelcast intends. */
+    public boolean mayMergeInto(Address target) {
+        return this.merges.mayMergeInto(target, System.nanoTime());
+    }
+
+    /** Begin to watch, once the member has started. */
+    public void start(HazelcastInstance hazelcast) {
+        MemberNode node = MemberNode.of(hazelcast);
+        Contacts contacts = new Contacts(node);
+        LinkRepair links = new LinkRepair(node, contacts, this.heartbeatInterval);
+        Runnable removals = isCallOnly(hazelcast.getCluster().getLocalMember())
+                ? new CallOnlyDeference(node, contacts, this.heartbeatInterval) : new RemovalRelay(node);
+        repeat("processhub-contacts", node, () -> {
+            contacts.update();
+            this.merges.observe(node.members());
+            links.run();
+            removals.run();
+            node.suspected().forEach(node::excludeFromMasterElection);
+        });
+        repeat("processhub-rejoin", node, () -> this.merges.search(node));
+    }
+
+    private interface Step {
+
+        void run() throws InterruptedException;
+
+    }
+
+    private static void repeat(String name, MemberNode node, Step step) {
+        LogRateLimiter failures = new LogRateLimiter();
+        Threads.platform(name).start(() -> {
+            while (node.isRunning()) {
+                try {
+                    Thread.sleep(INTERVAL);
+                    if (node.isJoined()) {
+                        step.run();
+                    }
+                }
+                catch (InterruptedException ex) {
+                    return;
+                }
+                catch (RuntimeException ex) {
+                    String suppressed = failures.next(ex.getClass(), System.nanoTime());
+                    if (suppressed != null && node.isRunning() && node.isJoined()) {
+                        log.warn("Failed to check the connections to the other members; will retry{}.", suppressed, ex);
+                    }
+                }
+            }
+        });
+    }
+
+}

@@ -1,0 +1,203 @@
+package io.processhub.internal.store.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+
+import javax.sql.DataSource;
+
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.ArbiterRecord;
+import io.processhub.internal.runtime.RunningTime;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.jdbc.support.JdbcUtils;
+
+/**
+ * One connection that stays open for an arbiter, so that an exhausted pool cannot delay a
+ * response. Requests run on platform threads, because leases depend on the response and
+ * virtual threads queue behind the children. Thread-safe.
+ */
+final class ArbiterConnection {
+
+    private static final Logger log = EscapingLogger.of(ArbiterConnection.class);
+
+    private final DataSource database;
+
+    private final Executor threads;
+
+    /** Held while a statement runs, even after its timeout. */
+    private final Semaphore inUse = new Semaphore(1, true);
+
+    private final AtomicReference<@Nullable Connection> cached = new AtomicReference<>();
+
+    private volatile @Nullable Dialect dialect;
+
+    ArbiterConnection(DataSource database, String threadName) {
+        this.database = database;
+        this.threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
+                Threads.platform(threadName));
+    }
+
+    /** The statements of one request, which must be idempotent. */
+    interface Request {
+
+        @Nullable ArbiterRecord run(SqlSession session) throws SQLException;
+
+    }
+
+    /** Execute a request, with a timeout on both this member and the server. */
+    CompletionStage<@Nullable ArbiterRecord> execute(Request request, Duration timeout) {
+        CompletableFuture<@Nullable ArbiterRecord> result = new CompletableFuture<>();
+        Attempt attempt = new Attempt(request, timeout);
+        this.threads.execute(() -> {
+            FutureTask<@Nullable ArbiterRecord> task = new FutureTask<>(attempt::run);
+            this.threads.execute(task);
+            try {
+                result.complete(RunningTime.get(task, timeout));
+            }
+            catch (ExecutionException ex) {
+                result.completeExceptionally(Objects.requireNonNullElse(ex.getCause(), ex));
+            }
+            catch (TimeoutException | InterruptedException ex) {
+                attempt.abandon();
+                result.completeExceptionally(new SQLException("no response within " + timeout.toMillis() + " ms", ex));
+            }
+        });
+        return result;
+    }
+
+    void close() {
+        JdbcUtils.closeConnection(this.cached.getAndSet(null));
+    }
+
+    private final class Attempt {
+
+        private final Request request;
+
+        private final Duration timeout;
+
+        private @Nullable Connection connection;
+
+        private boolean holdsPermit;
+
+        private volatile boolean abandoned;
+
+        Attempt(Request request, Duration timeout) {
+            this.request = request;
+            this.timeout = timeout;
+        }
+
+        /** Use a new connection if there is none, or if a restart has closed it. */
+        @Nullable ArbiterRecord run() throws SQLException, InterruptedException {
+            if (!ArbiterConnection.this.inUse.tryAcquire(this.timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new SQLException("an earlier statement has not completed");
+            }
+            synchronized (this) {
+                this.holdsPermit = true;
+            }
+            try {
+                Connection known = this.abandoned ? null : ArbiterConnection.this.cached.getAndSet(null);
+                if (known != null) {
+                    try {
+                        return run(known);
+                    }
+                    catch (SQLException ex) {
+                        if (SqlFailure.of(ex) != SqlFailure.UNAVAILABLE) {
+                            throw ex;
+                        }
+                    }
+                }
+                requireAwaited();
+                return run(ArbiterConnection.this.database.getConnection());
+            }
+            finally {
+                releasePermit();
+            }
+        }
+
+        private @Nullable ArbiterRecord run(Connection used) throws SQLException {
+            boolean reusable = false;
+            try {
+                attach(used);
+                used.setAutoCommit(true);
+                Dialect known = ArbiterConnection.this.dialect;
+                known = (known != null) ? known : Dialect.of(used);
+                ArbiterConnection.this.dialect = known;
+                // The server gives up first, so that this member learns the cause.
+                SqlSession session = new SqlSession(used, known, this.timeout.multipliedBy(4).dividedBy(5),
+                        SqlSession.Commit::send);
+                session.waitForLocks();
+                ArbiterRecord result = this.request.run(session);
+                reusable = true;
+                return result;
+            }
+            finally {
+                detach();
+                if (!reusable || this.abandoned || !ArbiterConnection.this.cached.compareAndSet(null, used)) {
+                    JdbcUtils.closeConnection(used);
+                }
+            }
+        }
+
+        private void requireAwaited() throws SQLException {
+            if (this.abandoned) {
+                throw new SQLException("the request has timed out");
+            }
+        }
+
+        private synchronized void attach(Connection used) throws SQLException {
+            requireAwaited();
+            this.connection = used;
+        }
+
+        private synchronized void detach() {
+            this.connection = null;
+        }
+
+        private synchronized @Nullable Connection connection() {
+            return this.connection;
+        }
+
+        private synchronized void releasePermit() {
+            if (this.holdsPermit) {
+                this.holdsPermit = false;
+                ArbiterConnection.this.inUse.release();
+            }
+        }
+
+        /** Make room for a new connection, unless the server still works for this one. */
+        void abandon() {
+            this.abandoned = true;
+            Threads.virtual("processhub-abort").start(() -> {
+                ServerSessions.awaitIdle(ArbiterConnection.this.database, this::connection);
+                Connection dead = connection();
+                releasePermit();
+                try {
+                    if (dead != null) {
+                        dead.abort(Runnable::run);
+                    }
+                }
+                catch (SQLException ex) {
+                    log.debug("Failed to abort a database connection.", ex);
+                }
+            });
+        }
+
+    }
+
+}

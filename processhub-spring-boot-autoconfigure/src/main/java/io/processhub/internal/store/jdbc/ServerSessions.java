@@ -1,0 +1,123 @@
+package io.processhub.internal.store.jdbc;
+
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+
+import javax.sql.DataSource;
+
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.RunningTime;
+import io.processhub.internal.runtime.Threads;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Finds out whether the server is still working for a connection that has timed out. No
+ * timeout ends a commit that waits for a disk or a standby, and the server does not
+ * notice that its client has disconnected. Replacing such connections would therefore add
+ * sessions without limit. Ending the session instead could expose a commit that is not
+ * replicated.
+ */
+final class ServerSessions {
+
+    private static final Logger log = EscapingLogger.of(ServerSessions.class);
+
+    /**
+     * The methods with which the PostgreSQL, MariaDB and MySQL drivers return the
+     * server's ID of a session.
+     */
+    private static final List<String> ID_METHODS = List.of("getBackendPID", "getThreadId", "getId");
+
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    /** Limits the checks of this JVM to one connection. */
+    private static final Lock CHECK = new ReentrantLock(true);
+
+    private ServerSessions() {
+    }
+
+    /** Return the server's ID of the session of a driver's connection, or -1. */
+    static long idOf(Connection physical) {
+        for (String name : ID_METHODS) {
+            Method method = ClassUtils.getMethodIfAvailable(physical.getClass(), name);
+            if (method != null && method.trySetAccessible()
+                    && ReflectionUtils.invokeMethod(method, physical) instanceof Number id) {
+                return id.longValue();
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Wait while the server is executing a statement of a connection. Returns at once if
+     * that cannot be determined.
+     * @param waiting supplies the connection, or {@code null} once its statement has
+     * ended
+     */
+    static void awaitIdle(DataSource database, Supplier<@Nullable Connection> waiting) {
+        DataSource source = (database instanceof HubConnectionPool pool) ? pool.driver() : database;
+        try {
+            Connection connection = waiting.get();
+            long id = (connection != null) ? idOf(connection.unwrap(Connection.class)) : -1;
+            boolean busy = false;
+            while (id >= 0 && waiting.get() == connection) {
+                busy = check(source, id).orElse(busy);
+                if (!busy) {
+                    return;
+                }
+                Thread.sleep(INTERVAL);
+            }
+        }
+        catch (SQLException ex) {
+            log.debug("Failed to identify the session of a connection.", ex);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static Optional<Boolean> check(DataSource source, long id) throws InterruptedException {
+        FutureTask<Boolean> query = new FutureTask<>(() -> isBusy(source, id));
+        CHECK.lockInterruptibly();
+        try {
+            Threads.virtual("processhub-session-check").start(query);
+            return Optional.of(RunningTime.get(query, INTERVAL));
+        }
+        catch (ExecutionException | TimeoutException ex) {
+            log.debug("Failed to look for the session of a connection.", ex);
+            return Optional.empty();
+        }
+        finally {
+            query.cancel(true);
+            CHECK.unlock();
+        }
+    }
+
+    private static boolean isBusy(DataSource source, long id) throws SQLException {
+        try (Connection connection = source.getConnection();
+                PreparedStatement statement = connection.prepareStatement((Dialect.of(connection) == Dialect.POSTGRESQL)
+                        ? "select 1 from pg_stat_activity where pid = ? and state = 'active' and wait_event_type is distinct from 'Client' and pid <> pg_backend_pid()"
+                        : "select 1 from information_schema.processlist where id = ? and command <> 'Sleep' and id <> connection_id()")) {
+            statement.setLong(1, id);
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next();
+            }
+        }
+    }
+
+}

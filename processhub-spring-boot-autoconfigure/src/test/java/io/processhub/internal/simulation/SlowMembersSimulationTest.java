@@ -1,0 +1,265 @@
+package io.processhub.internal.simulation;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Checks that slowness costs only waiting, and that dead members are still replaced
+ * quickly. The simulation checks after every event that no child is active twice.
+ */
+class SlowMembersSimulationTest {
+
+    private static final PartitionToleranceStrategy PRESET = new LoneVoterArbiter(Duration.ofMinutes(2),
+            Duration.ofSeconds(10));
+
+    /** Runs one child on each member, and measures how long each waits. */
+    private static final class Tenants {
+
+        private final ScenarioCluster stage;
+
+        private final Map<SimNode, ChildKey> keys = new LinkedHashMap<>();
+
+        private final Map<SimNode, Long> starts = new LinkedHashMap<>();
+
+        private final Map<SimNode, Integer> waiting = new HashMap<>();
+
+        private final Map<SimNode, Integer> longestWait = new HashMap<>();
+
+        Tenants(long seed, PartitionToleranceStrategy strategy, int members) {
+            this.stage = new ScenarioCluster(seed, strategy);
+            this.stage.simulation().setup().calmChildren();
+            this.stage.simulation().alive().stream().skip(members).forEach(SimNode::drain);
+            IntStream.range(3, members).forEach((_) -> this.stage.simulation().join());
+            this.stage.advance(8000 + new Random(seed).nextInt(1000));
+            List<SimNode> nodes = nodes();
+            assertThat(nodes).hasSize(members).allMatch((node) -> node.quorum().held());
+            this.stage.simulation()
+                .client()
+                .start(this.stage.a(),
+                        IntStream.range(0, 8 * members)
+                            .mapToObj((i) -> Simulation.spec(ChildKey.of("k" + i)))
+                            .toList());
+            this.stage.advance(3000);
+            for (SimNode node : nodes) {
+                this.keys.put(node, node.active().keySet().iterator().next());
+                this.starts.put(node, node.changes());
+            }
+        }
+
+        List<SimNode> nodes() {
+            return this.stage.simulation().alive();
+        }
+
+        SimArbiter arbiter() {
+            return this.stage.simulation().arbiter();
+        }
+
+        void isolate(SimNode node, Duration duration) {
+            for (SimNode other : nodes()) {
+                if (other != node) {
+                    this.stage.simulation().network().cut(node, other, duration);
+                    this.stage.simulation().network().cut(other, node, duration);
+                }
+            }
+        }
+
+        void watch(int millis) {
+            for (int elapsed = 0; elapsed < millis; elapsed += 10) {
+                this.stage.advance(10);
+                this.keys.forEach((node, key) -> {
+                    boolean works = !node.isPaused() && node.active().containsKey(key);
+                    this.waiting.put(node, works ? 0 : this.waiting.getOrDefault(node, 0) + 10);
+                    this.longestWait.merge(node, this.waiting.getOrDefault(node, 0), Math::max);
+                });
+            }
+        }
+
+        void assertNoRestart() {
+            this.starts.forEach((node, count) -> assertThat(node.changes())
+                .as("starts on %s%n%s", node.name(), String.join("\n", this.stage.simulation().trace()))
+                .isEqualTo(count));
+        }
+
+        void assertWaitedAtMost(int millis, SimNode... except) {
+            this.longestWait.keySet().removeAll(List.of(except));
+            assertThat(this.longestWait.values()).as("waits").isNotEmpty().allMatch((wait) -> wait <= millis);
+        }
+
+        boolean allRunWithin(int millis) {
+            return this.stage.advanceUntil(millis,
+                    () -> nodes().stream().mapToInt((node) -> node.active().size()).sum() == 8 * this.keys.size());
+        }
+
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 2, 3, 12 })
+    void tenSecondsOfSilenceDelayOnlyThatMembersChildren(int members) {
+        Seeds.run((members > 3) ? 2 : 6, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, members);
+            SimNode silent = tenants.nodes().get(Math.floorMod(seed / 2, members));
+            if (seed % 2 == 0) {
+                silent.pause(Duration.ofSeconds(10));
+            }
+            else {
+                tenants.isolate(silent, Duration.ofSeconds(10));
+            }
+            tenants.watch(15_000);
+
+            tenants.assertNoRestart();
+            tenants.assertWaitedAtMost(0, silent);
+        });
+    }
+
+    @Test
+    void aMajorityQuorumRestartsNothingAfterTenSecondsOfSilence() {
+        Seeds.run(4, (seed) -> {
+            Tenants tenants = new Tenants(seed, new MajorityQuorum(1, true), 2 + Math.floorMod(seed, 2));
+            tenants.isolate(tenants.nodes().getLast(), Duration.ofSeconds(10));
+            tenants.watch(15_000);
+
+            tenants.assertNoRestart();
+            assertThat(tenants.allRunWithin(0)).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 1, 3 })
+    void membersWithAFullHeapKeepWorkingBetweenTheirPauses(int members) {
+        Seeds.run(6, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, members);
+            tenants.nodes()
+                .forEach((node) -> SlowMemberScenarios.slowDown(tenants.stage, node, 40, (seed % 2 == 0) ? 60 : 600));
+            tenants.arbiter().slowCommits(seed % 3 == 0);
+            tenants.watch(45_000);
+
+            tenants.assertNoRestart();
+            tenants.assertWaitedAtMost(8000);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 1, 2, 3 })
+    void slowAndStalledCommitsDelayNoChild(int members) {
+        Seeds.run(2, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, members);
+            tenants.arbiter().slowCommits(true);
+            tenants.watch(20_000);
+            tenants.arbiter().stallCommits(Duration.ofSeconds(45));
+            tenants.watch(60_000);
+
+            tenants.assertNoRestart();
+            tenants.assertWaitedAtMost(0);
+        });
+    }
+
+    @Test
+    void randomDisturbancesUnderEightSecondsRestartNothing() {
+        Seeds.run(4, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 2 + Math.floorMod(seed, 3));
+            Scheduler scheduler = tenants.stage.simulation().scheduler();
+            for (int i = 0; i < 15; i++) {
+                SimNode node = tenants.nodes().get(scheduler.random().nextInt(tenants.nodes().size()));
+                Duration duration = scheduler.millis(100, 8000);
+                tenants.arbiter().slowCommits(scheduler.chance(0.3));
+                if (scheduler.chance(0.3)) {
+                    tenants.arbiter().outage(scheduler.millis(0, 8000));
+                }
+                if (scheduler.chance(0.5)) {
+                    node.pause(duration);
+                }
+                else {
+                    tenants.isolate(node, duration);
+                }
+                tenants.watch(10_000);
+            }
+
+            tenants.assertNoRestart();
+            tenants.assertWaitedAtMost(9000);
+        });
+    }
+
+    @Test
+    void membersThatLeaveDuringAnOutageStopNobodyElse() {
+        Seeds.run(6, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 3);
+            List<SimNode> leaving = new ArrayList<>(tenants.nodes());
+            SimNode staying = leaving.remove(Math.floorMod(seed, 3));
+            tenants.arbiter().outage(Duration.ofSeconds(70));
+            tenants.watch(1500);
+            for (SimNode node : leaving) {
+                node.drain();
+                tenants.watch((seed % 2 == 0) ? 20_000 : 0);
+            }
+            tenants.watch(80_000);
+
+            assertThat(tenants.nodes()).containsExactly(staying);
+            tenants.assertWaitedAtMost(0, leaving.toArray(SimNode[]::new));
+            assertThat(staying.quorum().required()).isOne();
+            assertThat(tenants.allRunWithin(0)).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 2, 3 })
+    void aKilledMemberIsReplacedWithinTwoSecondsAndAVanishedOneWithinFifteen(int members) {
+        Seeds.run(8, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, members);
+            SimNode victim = tenants.nodes().get(Math.floorMod(seed / 2, members));
+            if (seed % 2 == 0) {
+                tenants.stage.simulation().kill(victim);
+            }
+            else {
+                // Only the eviction makes the cluster remove it.
+                victim.crash();
+                victim.side().map().crashed(victim);
+            }
+
+            assertThat(tenants.allRunWithin((seed % 2 == 0) ? 2000 : 15_000)).isTrue();
+        });
+    }
+
+    @Test
+    void theEvictedMemberOfTwoMergesIntoTheOther() {
+        Seeds.run(4, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 2);
+            SimNode evicted = tenants.nodes().get(Math.floorMod(seed, 2));
+            SimNode winner = tenants.nodes().get(Math.floorMod(seed + 1, 2));
+            evicted.pause(Duration.ofSeconds(20));
+            tenants.stage.simulation().sides().split(List.of(evicted), 60_000, 60_001);
+            tenants.watch(21_000);
+
+            assertThat(winner.preference().stays()).isTrue();
+            assertThat(evicted.preference().voters()).containsExactly(winner.id().address());
+            assertThat(evicted.members()).hasSize(1);
+            tenants.assertWaitedAtMost(0, evicted);
+        });
+    }
+
+    @Tag("extended")
+    @Test
+    void noChildIsActiveTwiceWhenSlownessMeetsOtherFaults() {
+        PartitionToleranceStrategy arbiter = new LoneVoterArbiter(Duration.ofSeconds(30), Duration.ofSeconds(10));
+
+        assertThat(Seeds.sum(20, (seed) -> Chaos.fightSlowly(seed, arbiter))).isPositive();
+    }
+
+}
