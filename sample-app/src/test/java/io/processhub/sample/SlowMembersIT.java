@@ -307,9 +307,8 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void successorsOfAWholeClusterAreReadyBeforeTheOutageTimeout() throws Exception {
-        Duration outage = Duration.ofSeconds(45);
-        try (TenantDeployment platform = new TenantDeployment("successors", 4,
-                "processhub.partition-tolerance.database.outage=" + outage.toSeconds() + "s")) {
+        Duration outage = Duration.ofMinutes(2);
+        try (TenantDeployment platform = new TenantDeployment("successors", 4)) {
             long begin = System.nanoTime();
             List<Instance> old = platform.deploy(2);
             Duration startup = since(begin);

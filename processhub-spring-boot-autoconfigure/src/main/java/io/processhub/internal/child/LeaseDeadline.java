@@ -28,7 +28,7 @@ public final class LeaseDeadline {
 
     private final Duration renewalTimeout;
 
-    private final Duration maxSuspension;
+    private final Duration removalTimeout;
 
     /** The member's lease, which is this object unless it belongs to a range. */
     private final LeaseDeadline member;
@@ -45,11 +45,10 @@ public final class LeaseDeadline {
      * Create a lease that has not been granted yet.
      * @param renewalTimeout how long a stopping child waits for an expired lease to be
      * renewed
-     * @param maxSuspension the time within which the member either renews an expired
-     * lease or stops its children
+     * @param removalTimeout the time without contact after which a member is lost
      */
-    public LeaseDeadline(MonotonicClock clock, boolean required, Duration renewalTimeout, Duration maxSuspension) {
-        this.maxSuspension = maxSuspension;
+    public LeaseDeadline(MonotonicClock clock, boolean required, Duration renewalTimeout, Duration removalTimeout) {
+        this.removalTimeout = removalTimeout;
         this.clock = clock;
         this.required = required;
         this.renewalTimeout = renewalTimeout;
@@ -67,7 +66,7 @@ public final class LeaseDeadline {
         this.clock = member.clock;
         this.required = member.required;
         this.renewalTimeout = member.renewalTimeout;
-        this.maxSuspension = member.maxSuspension;
+        this.removalTimeout = member.removalTimeout;
         this.member = member;
     }
 
@@ -132,8 +131,9 @@ public final class LeaseDeadline {
      * @return whether the lease is valid
      */
     boolean await(BooleanSupplier undecided) {
-        // Allow for a delay of the event loop.
-        return this.member.await(this.maxSuspension.plus(this.renewalTimeout.multipliedBy(3)), undecided);
+        // The member stops its children three leases after that timeout. Allow as much
+        // again for a delay of the event loop.
+        return this.member.await(this.removalTimeout.plus(this.renewalTimeout.multipliedBy(6)), undecided);
     }
 
     /**

@@ -262,7 +262,7 @@ final class HubRun {
         // epochs and in the records of stopped children.
         MonotonicClock clock = new MonotonicClock(cluster.time());
         this.lease = new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration(),
-                settings.lease().times().maxSuspension());
+                settings.lease().removalTimeout());
         this.maxUnnoticed = settings.lease().removalTimeout().minus(settings.lease().duration().multipliedBy(2));
 
         checkpoints.onWritten((key) -> {

@@ -45,6 +45,8 @@ public final class CarrierStarvationDetector implements Runnable {
 
     private volatile Map<ChildKey, String> found = Map.of();
 
+    private final RunningClock clock = new RunningClock(System::nanoTime);
+
     private int runs;
 
     /**
@@ -68,7 +70,8 @@ public final class CarrierStarvationDetector implements Runnable {
 
     @Override
     public void run() {
-        long now = System.nanoTime();
+        this.clock.tick();
+long now = this.clock.nanos();
         this.suspects.replaceAll((thread, suspect) -> check(thread, suspect, now));
         this.suspects.entrySet().removeIf((entry) -> !entry.getValue().carrier().equals(carrier(entry.getKey())));
         this.seen.forEach((thread, key) -> suspect(key, thread, now));

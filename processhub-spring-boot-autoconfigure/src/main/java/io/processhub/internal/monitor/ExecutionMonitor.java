@@ -51,6 +51,8 @@ public final class ExecutionMonitor implements Runnable {
 
     private volatile List<Watch> blocked = List.of();
 
+    private final RunningClock clock = new RunningClock(System::nanoTime);
+
     private int runs;
 
     public ExecutionMonitor(ExecutionSettings settings) {
@@ -114,7 +116,8 @@ public final class ExecutionMonitor implements Runnable {
 
     @Override
     public void run() {
-        this.waiting.forEach(Waiter::checkForDeadlock);
+        this.clock.tick();
+this.waiting.forEach(Waiter::checkForDeadlock);
         if (++this.runs % RUNS_PER_REPORT == 0) {
             this.backlogs.forEach(Backlog::dropExpired);
             reportBlocked();
@@ -122,9 +125,8 @@ public final class ExecutionMonitor implements Runnable {
     }
 
     private void reportBlocked() {
-        long now = System.nanoTime();
-        // Report an operation only if two checks have seen it, so that a JVM pause is not
-        // mistaken for blocking.
+        long now = this.clock.nanos();
+// Report an operation only if two checks have seen it, in case its timeout is shorter than a pause counts.
         List<Watch> overdue = this.watches.stream()
             .filter((watch) -> ++watch.seen > 1 && now - watch.since >= this.settings.blockedAfter().toNanos())
             .sorted(Comparator.comparingLong((watch) -> watch.since - now))
@@ -183,7 +185,7 @@ public final class ExecutionMonitor implements Runnable {
 
         private final Thread thread = Thread.currentThread();
 
-        private final long since = System.nanoTime();
+        private final long since = ExecutionMonitor.this.clock.nanos();
 
         private int seen;
 
@@ -197,7 +199,7 @@ public final class ExecutionMonitor implements Runnable {
 
         private BlockedCode describe() {
             return new BlockedCode(this.key.value(), this.operation,
-                    Duration.ofNanos(System.nanoTime() - this.since).toSeconds(), Threads.stack(this.thread));
+                    Duration.ofNanos(ExecutionMonitor.this.clock.nanos() - this.since).toSeconds(), Threads.stack(this.thread));
         }
 
         /**

@@ -51,7 +51,7 @@ public record LeaseTimes(Duration duration, Duration removalTimeout) {
     }
 
     /** Return the longest time for which children wait for an expired lease. */
-    public Duration maxSuspension() {
+    Duration maxSuspension() {
         return this.removalTimeout.plus(percent(300));
     }
 

@@ -303,11 +303,21 @@ public final class CheckpointWriter {
     /**
      * Wait until the states up to a sequence number are confirmed. An interrupt does not
      * end the wait, because that would turn an orderly stop into a failed write.
+     * @param grace how much longer to wait if another member has not responded
      * @return why they are not confirmed, or null if they are
      */
-    @Nullable String awaitConfirmation(long awaited, Duration timeout) {
+    @Nullable String awaitConfirmation(long awaited, Duration timeout, Duration grace) {
         await(() -> this.confirmed >= awaited, timeout, false);
+        Throwable failure = this.lastFailure;
+        if (this.confirmed < awaited && (failure == null || isTimeout(failure))) {
+            await(() -> this.confirmed >= awaited, grace, false);
+        }
         return (this.confirmed >= awaited) ? null : whyUnconfirmed(awaited, timeout);
+    }
+
+    private static boolean isTimeout(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof TimeoutException || cause != null && isTimeout(cause);
     }
 
     /** Wait until a condition holds or the writer is idle. An interrupt stays pending. */

@@ -1,5 +1,6 @@
 package io.processhub.internal.state;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -287,7 +288,9 @@ public final class ChildState {
                 this.writer.sendInline();
             }
             Optional.ofNullable(beforeWaiting).ifPresent(Runnable::run);
-            String problem = this.writer.awaitConfirmation(awaited, this.checkpoints.entities().saveTimeout());
+            EntitySettings settings = this.checkpoints.entities();
+            String problem = this.writer.awaitConfirmation(awaited, settings.saveTimeout(),
+                    (isInMap() && this.owner.needsLease()) ? settings.takeoverGrace() : Duration.ZERO);
             // Without the lease, another member may already have started the child
             // without this write.
             if (problem == null && !this.owner.holdsClaim()) {

@@ -11,12 +11,13 @@ import java.time.InstantSource;
  * @param saveTimeout how long a confirmed write, or loading an entity, may take
  * @param maxConcurrentAlarms how many alarms a member runs at once
  * @param maxMemory the {@link MemoryBudget} in bytes
+ * @param takeoverGrace how much longer a write to the state map waits for a silent member, until that is removed
  */
 public record EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout, int maxConcurrentAlarms,
-        long maxMemory) {
+        long maxMemory, Duration takeoverGrace) {
 
     public static final EntitySettings DEFAULT = new EntitySettings(InstantSource.system(), 10_000,
-            Duration.ofSeconds(5), 8, Runtime.getRuntime().maxMemory() / 2);
+            Duration.ofSeconds(5), 8, Runtime.getRuntime().maxMemory() / 2, Duration.ZERO);
 
     public EntitySettings {
         if (maxActive < 1) {
@@ -36,7 +37,7 @@ public record EntitySettings(InstantSource clock, int maxActive, Duration saveTi
     }
 
     public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
-        this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms(), DEFAULT.maxMemory());
+        this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms(), DEFAULT.maxMemory(), Duration.ZERO);
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.protocol.StartFencing;
 import io.processhub.internal.runtime.ChildTable;
 import io.processhub.runtime.DurableStates;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state store of a hub with durable storage. It keeps a state in the Hazelcast map,
- * and also commits confirmed writes to {@link DurableStates}. Entities and children with
+ * and also commits confirmed writes to {@link DurableStates}. Entities, schedules and children with
  * a {@link io.processhub.State} get a {@link StateRow} instead, because the map cannot
  * take part in a database transaction.
  */
@@ -65,7 +66,9 @@ public final class DurableStateStore implements StateStore, StateQueries {
             return HubStores.Opened.in(new StateRow(rows(), claim.key(), claim.key(), transactional, null), claim);
         }
         return open((this.children != null) ? claim.asOnlyStart() : claim).thenCompose((entry) -> {
-            byte[] content = (transactional && database() != null && rows().supportsTransactions())
+            // Each write of a schedule is committed anyway, and need not wait for other members.
+            boolean inRow = transactional || ScheduleKeys.isSchedule(claim.key().value());
+            byte[] content = (inRow && database() != null && rows().supportsTransactions())
                     ? StateRow.pointer(claim.startId(), entry.bytes()) : entry.bytes();
             if (entry.epoch() != claim.epoch() || entry.startId() != claim.startId() || content == null
                     || !StateRow.isPointer(content)) {

@@ -100,7 +100,7 @@ class ArbiterConnectionTest {
         try (Connection _ = this.pool.getConnection()) {
             awaitResponse();
             assertThat(this.admin.queryForList("select application_name from pg_stat_activity where usename = ?"
-                    + " and query like 'select ruling%'", String.class, this.user))
+                    + " and trim(query) = 'commit'", String.class, this.user))
                 .containsExactly("orders");
             disconnect();
             awaitResponse();
@@ -202,7 +202,7 @@ class ArbiterConnectionTest {
 
     private void disconnect() {
         this.admin.queryForList("select pg_terminate_backend(pid, 10000) from pg_stat_activity where usename = ?"
-                + " and query like 'select ruling%'", this.user);
+                + " and trim(query) = 'commit'", this.user);
     }
 
     private void awaitResponse() {

@@ -196,7 +196,7 @@ class DurabilityReportClusterTest {
             cluster-settle=-1s | cluster-settle | PT-1S (expected: 0 to 1 hour)
             recovery-rate=0    | recovery-rate  | 0 (expected: 1 to 1000000)
             checkpoint-delay=1500ms | checkpoint-delay | PT1.5S (expected: whole seconds, at most 1 hour)
-            time-limit=9s      | time-limit     | PT9S (expected: more than 0, at most 6 s)
+            time-limit=2m      | time-limit     | PT2M (expected: more than 0, at most 60 s)
             """)
     void invalidValueIsReportedWithItsProperty(String setting, String property, String reason) {
         this.runner.withPropertyValues(PREFIX + setting)

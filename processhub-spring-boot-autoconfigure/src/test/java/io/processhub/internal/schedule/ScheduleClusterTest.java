@@ -280,7 +280,7 @@ class ScheduleClusterTest {
         awaitNext("job", "12:01");
         TestMember member = this.cluster.awaitRunning(JOB);
         long epoch = member.hub().find(JOB).orElseThrow().epoch();
-        jdbc.execute("alter table PROCESSHUB_STATE add constraint OUTAGE check (" + accepted + ") nocheck");
+        jdbc.execute("alter table PROCESSHUB_ENTITY add constraint OUTAGE check (" + accepted + ") nocheck");
 
         advance(30);
         await().until(() -> member.hub().find(JOB).orElseThrow().epoch() > epoch);
@@ -288,7 +288,7 @@ class ScheduleClusterTest {
             this.cluster.kill(member);
         }
         assertThat(jobs.executions).isEmpty();
-        jdbc.execute("alter table PROCESSHUB_STATE drop constraint OUTAGE");
+        jdbc.execute("alter table PROCESSHUB_ENTITY drop constraint OUTAGE");
 
         awaitNext("job", "12:02");
         assertThat(jobs.times("job")).containsExactly("12:01");

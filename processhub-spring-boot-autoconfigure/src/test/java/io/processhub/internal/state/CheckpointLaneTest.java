@@ -275,7 +275,20 @@ class CheckpointLaneTest {
         CheckpointWriter lane = begin(CLAIM);
         this.allowed.set(false);
         lane.putForConfirmation(state(1), false);
-        assertThat(lane.awaitConfirmation(1, LONG)).contains("stopped or replaced").doesNotContain("lease");
+        assertThat(lane.awaitConfirmation(1, LONG, Duration.ZERO)).contains("stopped or replaced").doesNotContain("lease");
+    }
+
+    @Test
+    void writeThatWaitsForASilentMemberIsConfirmedWithinTheGrace() {
+        CheckpointWriter lane = begin(CLAIM);
+        this.store.hold();
+        lane.putForConfirmation(state(1), false);
+        Thread caller = Thread.currentThread();
+        Thread.startVirtualThread(() -> {
+            await().until(() -> caller.getState() != Thread.State.RUNNABLE);
+            this.store.release();
+        });
+        assertThat(lane.awaitConfirmation(1, Duration.ZERO, LONG)).isNull();
     }
 
     @Test
@@ -283,7 +296,7 @@ class CheckpointLaneTest {
         CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
         lane.putForConfirmation(state(1), false);
-        assertThat(lane.awaitConfirmation(1, SHORT))
+        assertThat(lane.awaitConfirmation(1, SHORT, Duration.ZERO))
             .isEqualTo("the store did not confirm it within 30 ms (processhub.save-timeout)");
         this.store.release();
     }

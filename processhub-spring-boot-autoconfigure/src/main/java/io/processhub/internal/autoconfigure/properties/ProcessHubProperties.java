@@ -148,7 +148,7 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
                             new EntitySettings(clock, this.maxActiveEntities,
                                     Objects.requireNonNullElse(this.saveTimeout, this.cluster.timeouts().saveTimeout()),
                                     this.maxConcurrentAlarms, (this.maxStateMemory != null)
-                                            ? this.maxStateMemory.toBytes() : EntitySettings.DEFAULT.maxMemory()),
+                                            ? this.maxStateMemory.toBytes() : EntitySettings.DEFAULT.maxMemory(), (this.saveTimeout != null) ? Duration.ZERO : this.cluster.timeouts().takeoverGrace()),
                             limits));
     }
 

@@ -99,6 +99,11 @@ public record SilenceTimeouts(@Nullable Duration configured, @Nullable Duration 
         return silence().multipliedBy(90).dividedBy(100);
     }
 
+    /** Return the time from the save timeout until a silent member's data has moved. */
+    Duration takeoverGrace() {
+        return callTimeout().plus(ARBITER_LEAD).minus(saveTimeout());
+    }
+
     Duration saveTimeout() {
         return silence().multipliedBy(95).dividedBy(100);
     }
