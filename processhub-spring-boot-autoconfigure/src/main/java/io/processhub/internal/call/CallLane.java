@@ -309,6 +309,10 @@ final class CallLane {
         return (now - this.downSince < LATE_RESPONSE_TIMEOUT) ? List.of() : abandonAll();
     }
 
+    synchronized List<OutgoingCall> abandonUnlessSentTo(MemberId member) {
+        return member.equals(this.sentTo) ? List.of() : abandonAll();
+    }
+
     /** Remove and return all calls that have been sent. */
     synchronized List<OutgoingCall> abandonAll() {
         List<OutgoingCall> abandoned = new ArrayList<>(this.sent.values());

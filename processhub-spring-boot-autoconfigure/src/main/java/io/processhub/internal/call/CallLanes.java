@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -53,6 +54,9 @@ final class CallLanes implements CallReplies {
      * Has an entry for each method that has been called while many calls were pending.
      */
     private final Map<String, LoadShedding> shedding = new ConcurrentHashMap<>();
+
+    /** The node ID under which this member has sent its calls. */
+    private final AtomicReference<@Nullable String> node = new AtomicReference<>();
 
     private volatile @Nullable RuntimeException ended;
 
@@ -163,6 +167,7 @@ final class CallLanes implements CallReplies {
         switch (route(key, lane, now)) {
             case CallRoutes.Route.To to -> {
                 this.registryLookups.remove(key);
+                abandonAfterRejoining();
                 CallLane.Batch batch = lane.begin(to.member(), now);
                 if (batch != null) {
                     this.sender.accept(batch);
@@ -237,6 +242,7 @@ final class CallLanes implements CallReplies {
     void sweep() {
         long now = System.nanoTime();
         boolean quorum = this.routes.hasQuorum();
+        abandonAfterRejoining();
         this.lanes.forEach((key, lane) -> {
             lane.abandoned(this.routes::isMember, now)
                 .forEach((call) -> call.fail(Reason.MEMBER_GONE,
@@ -245,6 +251,23 @@ final class CallLanes implements CallReplies {
             sendReady(key, lane);
             release(key);
         });
+    }
+
+    /**
+     * A member that has rejoined has a new node ID, so earlier calls get no response.
+     * They would delay later calls until they time out.
+     */
+    private void abandonAfterRejoining() {
+        String current = this.routes.node(this.routes.self());
+        String former = this.node.get();
+        if (current != null && !current.equals(former) && this.node.compareAndSet(former, current) && former != null) {
+            this.lanes.values()
+                .stream()
+                .flatMap((lane) -> lane.abandonUnlessSentTo(this.routes.self()).stream())
+                .toList()
+                .forEach((call) -> call.fail(Reason.MEMBER_GONE,
+                        "this member was cut off from the member that the call was sent to; the call may or may not have been executed"));
+        }
     }
 
     private void release(ChildKey key) {

@@ -71,7 +71,7 @@ public final class CarrierStarvationDetector implements Runnable {
     @Override
     public void run() {
         this.clock.tick();
-long now = this.clock.nanos();
+        long now = this.clock.nanos();
         this.suspects.replaceAll((thread, suspect) -> check(thread, suspect, now));
         this.suspects.entrySet().removeIf((entry) -> !entry.getValue().carrier().equals(carrier(entry.getKey())));
         this.seen.forEach((thread, key) -> suspect(key, thread, now));

@@ -117,7 +117,7 @@ public final class ExecutionMonitor implements Runnable {
     @Override
     public void run() {
         this.clock.tick();
-this.waiting.forEach(Waiter::checkForDeadlock);
+        this.waiting.forEach(Waiter::checkForDeadlock);
         if (++this.runs % RUNS_PER_REPORT == 0) {
             this.backlogs.forEach(Backlog::dropExpired);
             reportBlocked();
@@ -126,7 +126,8 @@ this.waiting.forEach(Waiter::checkForDeadlock);
 
     private void reportBlocked() {
         long now = this.clock.nanos();
-// Report an operation only if two checks have seen it, in case its timeout is shorter than a pause counts.
+        // Report an operation only if two checks have seen it, in case its timeout is
+        // shorter than a pause counts.
         List<Watch> overdue = this.watches.stream()
             .filter((watch) -> ++watch.seen > 1 && now - watch.since >= this.settings.blockedAfter().toNanos())
             .sorted(Comparator.comparingLong((watch) -> watch.since - now))
@@ -199,7 +200,8 @@ this.waiting.forEach(Waiter::checkForDeadlock);
 
         private BlockedCode describe() {
             return new BlockedCode(this.key.value(), this.operation,
-                    Duration.ofNanos(ExecutionMonitor.this.clock.nanos() - this.since).toSeconds(), Threads.stack(this.thread));
+                    Duration.ofNanos(ExecutionMonitor.this.clock.nanos() - this.since).toSeconds(),
+                    Threads.stack(this.thread));
         }
 
         /**

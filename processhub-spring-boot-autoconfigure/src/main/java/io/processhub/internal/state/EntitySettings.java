@@ -11,7 +11,8 @@ import java.time.InstantSource;
  * @param saveTimeout how long a confirmed write, or loading an entity, may take
  * @param maxConcurrentAlarms how many alarms a member runs at once
  * @param maxMemory the {@link MemoryBudget} in bytes
- * @param takeoverGrace how much longer a write to the state map waits for a silent member, until that is removed
+ * @param takeoverGrace how much longer a write to the state map waits for a silent
+ * member, until that is removed
  */
 public record EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout, int maxConcurrentAlarms,
         long maxMemory, Duration takeoverGrace) {

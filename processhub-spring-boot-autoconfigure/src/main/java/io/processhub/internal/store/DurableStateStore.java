@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state store of a hub with durable storage. It keeps a state in the Hazelcast map,
- * and also commits confirmed writes to {@link DurableStates}. Entities, schedules and children with
- * a {@link io.processhub.State} get a {@link StateRow} instead, because the map cannot
- * take part in a database transaction.
+ * and also commits confirmed writes to {@link DurableStates}. Entities, schedules and
+ * children with a {@link io.processhub.State} get a {@link StateRow} instead, because the
+ * map cannot take part in a database transaction.
  */
 public final class DurableStateStore implements StateStore, StateQueries {
 
@@ -66,7 +66,8 @@ public final class DurableStateStore implements StateStore, StateQueries {
             return HubStores.Opened.in(new StateRow(rows(), claim.key(), claim.key(), transactional, null), claim);
         }
         return open((this.children != null) ? claim.asOnlyStart() : claim).thenCompose((entry) -> {
-            // Each write of a schedule is committed anyway, and need not wait for other members.
+            // Each write of a schedule is committed anyway, and need not wait for other
+            // members.
             boolean inRow = transactional || ScheduleKeys.isSchedule(claim.key().value());
             byte[] content = (inRow && database() != null && rows().supportsTransactions())
                     ? StateRow.pointer(claim.startId(), entry.bytes()) : entry.bytes();

@@ -99,8 +99,9 @@ class ArbiterConnectionTest {
         });
         try (Connection _ = this.pool.getConnection()) {
             awaitResponse();
-            assertThat(this.admin.queryForList("select application_name from pg_stat_activity where usename = ?"
-                    + " and trim(query) = 'commit'", String.class, this.user))
+            assertThat(this.admin.queryForList(
+                    "select application_name from pg_stat_activity where usename = ?" + " and trim(query) = 'commit'",
+                    String.class, this.user))
                 .containsExactly("orders");
             disconnect();
             awaitResponse();

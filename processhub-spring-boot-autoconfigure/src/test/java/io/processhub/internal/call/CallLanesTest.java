@@ -140,6 +140,18 @@ class CallLanesTest {
     }
 
     @Test
+    void callsFromBeforeARejoinDoNotDelayLaterOnes() {
+        runsOn(A, 1);
+        CompletableFuture<?> lost = call("lost");
+        CompletableFuture<?> later = call("later");
+        assertThat(numbers(last(1))).hasSize(1);
+        this.members.set(0, new Member(SELF, "rejoined", "self"));
+        assertThat(failure(lost)).isEqualTo(Reason.MEMBER_GONE);
+        assertThat(numbers(last(2))).hasSize(1);
+        assertThat(later).isNotDone();
+    }
+
+    @Test
     void manyLargeCallsDoNotMakeOneHugeBatch() {
         runsOn(A, 1);
         call("first");

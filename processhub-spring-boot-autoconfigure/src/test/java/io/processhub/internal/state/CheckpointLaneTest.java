@@ -275,7 +275,8 @@ class CheckpointLaneTest {
         CheckpointWriter lane = begin(CLAIM);
         this.allowed.set(false);
         lane.putForConfirmation(state(1), false);
-        assertThat(lane.awaitConfirmation(1, LONG, Duration.ZERO)).contains("stopped or replaced").doesNotContain("lease");
+        assertThat(lane.awaitConfirmation(1, LONG, Duration.ZERO)).contains("stopped or replaced")
+            .doesNotContain("lease");
     }
 
     @Test

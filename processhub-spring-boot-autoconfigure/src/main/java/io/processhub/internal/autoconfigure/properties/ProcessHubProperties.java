@@ -142,14 +142,15 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
     public StateSettings toKeeping(HubStores store, StateSerializer serializer, InstantSource clock) {
         HandoverSettings handover = PropertyValidation.under("processhub.migration.hot-swap", this.migration::handover);
         MessageSettings limits = PropertyValidation.under("processhub.messages", this.messages::toSettings);
-        return PropertyValidation
-            .under("processhub",
-                    () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover,
-                            new EntitySettings(clock, this.maxActiveEntities,
-                                    Objects.requireNonNullElse(this.saveTimeout, this.cluster.timeouts().saveTimeout()),
-                                    this.maxConcurrentAlarms, (this.maxStateMemory != null)
-                                            ? this.maxStateMemory.toBytes() : EntitySettings.DEFAULT.maxMemory(), (this.saveTimeout != null) ? Duration.ZERO : this.cluster.timeouts().takeoverGrace()),
-                            limits));
+        return PropertyValidation.under("processhub",
+                () -> new StateSettings(store, serializer, bytes(this.maxStateSize), handover,
+                        new EntitySettings(clock, this.maxActiveEntities,
+                                Objects.requireNonNullElse(this.saveTimeout, this.cluster.timeouts().saveTimeout()),
+                                this.maxConcurrentAlarms,
+                                (this.maxStateMemory != null) ? this.maxStateMemory.toBytes()
+                                        : EntitySettings.DEFAULT.maxMemory(),
+                                (this.saveTimeout != null) ? Duration.ZERO : this.cluster.timeouts().takeoverGrace()),
+                        limits));
     }
 
     /** Return the names of the selected strategies, keyed by kind. */

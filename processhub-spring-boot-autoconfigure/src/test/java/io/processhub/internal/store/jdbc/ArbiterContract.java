@@ -20,6 +20,7 @@ import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.support.LongRun;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +61,12 @@ abstract class ArbiterContract {
         assertThat(TABLES.isArbiterMissingFrom(this.database)).isFalse();
         this.one = new JdbcArbiter(this.database, TABLES, this.hub, TIMEOUT);
         this.other = new JdbcArbiter(this.database, TABLES, this.hub, TIMEOUT);
+    }
+
+    @AfterEach
+    void releaseConnections() {
+        this.one.release();
+        this.other.release();
     }
 
     private static VoterSet voterSet(long number, String... voters) {
@@ -178,7 +185,7 @@ abstract class ArbiterContract {
             busy.setAutoCommit(false);
             busy.createStatement().executeUpdate("update " + TABLES.arbiterTable() + " set seen = 0");
             assertThatException().isThrownBy(() -> ask(shortTimeout, 1, voterSet(2, "b"), Duration.ZERO))
-                .withMessageContaining("no response within 1500 ms");
+                .withMessageMatching("(?s).*(no response within 1500 ms|due to statement timeout).*");
             busy.rollback();
         }
         assertThat(ask(shortTimeout, READ)).isNotNull();
