@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.hazelcast.cluster.Address;
+import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.impl.MemberImpl;
 import com.hazelcast.config.Config;
@@ -242,7 +243,7 @@ public final class MemberNode {
      * @param preferred tests whether to merge whatever the sizes, given the other members
      */
     public void tryMerge(Address target, Predicate<Collection<Address>> preferred) throws InterruptedException {
-        if (!(this.node.getJoiner() instanceof MemberLauncher.Merger merger) || !isJoined() || !isMaster()) {
+        if (!(this.node.getJoiner() instanceof MemberLauncher.Merger merger) || !mayBeginMerge()) {
             return;
         }
         ServerConnectionManager connections = this.node.getServer().getConnectionManager(EndpointQualifier.MEMBER);
@@ -251,6 +252,11 @@ public final class MemberNode {
             return;
         }
         SplitBrainJoinMessage request = this.node.createSplitBrainJoinMessage();
+        // A check that arrived after the merge would make the master disconnect this
+        // member.
+        if (!mayBeginMerge()) {
+            return;
+        }
         try {
             SplitBrainJoinMessage response = this.node.getNodeEngine()
                 .getOperationService()
@@ -271,6 +277,11 @@ public final class MemberNode {
         catch (ExecutionException | TimeoutException ex) {
             this.node.getLogger(MemberNode.class).fine("Failed to check the cluster at " + target, ex);
         }
+    }
+
+    /** Hazelcast freezes a cluster that is about to merge. */
+    private boolean mayBeginMerge() {
+        return this.node.getClusterService().getClusterState() != ClusterState.FROZEN && isJoined() && isMaster();
     }
 
     /**
