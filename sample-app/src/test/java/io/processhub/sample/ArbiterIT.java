@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ArbiterIT {
 
     @AutoClose
-    private final SteppingPostgres postgres = SteppingPostgres.startOrSkip();
+    private final PostgresServer postgres = PostgresServer.startWithSettableClockOrSkip();
 
     @AutoClose
     private final Target target = new Target();

@@ -27,7 +27,7 @@ final class FaultDatabase implements AutoCloseable {
 
     private final @Nullable Server server;
 
-    private final @Nullable SteppingPostgres postgres;
+    private final @Nullable PostgresServer postgres;
 
     private final boolean preset;
 
@@ -38,7 +38,7 @@ final class FaultDatabase implements AutoCloseable {
         this.preset = preset;
         String host = net.here().getHostAddress();
         String given = System.getProperty("faults.database", "");
-        this.postgres = (given.isEmpty() && preset) ? SteppingPostgres.startOrSkip(host) : null;
+        this.postgres = (given.isEmpty() && preset) ? PostgresServer.startOrSkip(host) : null;
         this.server = (given.isEmpty() && !preset) ? start(Files.createTempDirectory("faults-database")) : null;
         if (this.server != null) {
             this.url = "jdbc:h2:tcp://" + host + ":" + this.server.getPort() + "/./faults";

@@ -24,7 +24,7 @@ abstract class Platform implements AutoCloseable {
 
     final Net net;
 
-    final SteppingPostgres postgres;
+    final PostgresServer postgres;
 
     final JdbcTemplate jdbc;
 
@@ -60,7 +60,7 @@ abstract class Platform implements AutoCloseable {
         Shell.run(this.net.members()
             .mapToObj((place) -> "ip -n " + this.net.namespace(place) + " route add default dev eth0")
             .toList());
-        this.postgres = SteppingPostgres.startOrSkip(this.net.here().getHostAddress());
+        this.postgres = PostgresServer.startOrSkip(this.net.here().getHostAddress());
         this.jdbc = new JdbcTemplate(new DriverManagerDataSource(this.postgres.url()));
         this.jdbc.execute("create table ledger (account text, position int, memo text)");
     }

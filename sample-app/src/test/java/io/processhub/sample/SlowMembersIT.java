@@ -118,6 +118,20 @@ class SlowMembersIT {
             .noneMatch((call) -> call.failure().orElseThrow().contains("UNKNOWN_CHILD"));
     }
 
+        @Tag("long")
+    @Test
+    void aRollingDeploymentOnHalfACoreFailsNoCall() throws Exception {
+        try (TenantDeployment platform = new TenantDeployment("half-core-deployment", 4)) {
+            platform.limitCpu(0.5);
+            start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
+            for (int i = 0; i < 2; i++) {
+                Outcome outcome = platform.measure("replacement of the oldest", platform::replaceOldest);
+                assertSlowButWorking(outcome);
+                this.softly.assertThat(outcome.failures()).isEmpty();
+            }
+        }
+    }
+
     private static Outcome startSlowly(String name, double cores) throws Exception {
         try (TenantDeployment platform = new TenantDeployment(name, 3)) {
             platform.limitCpu(cores);
@@ -136,7 +150,7 @@ class SlowMembersIT {
     void aLoneMemberKeepsWorkingWithSlowCommits() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("slow-commits-lone", 1);
                 SynchronousStandby standby = platform.postgres.startStandby()) {
-            start(platform, 1, Mix.WRITES);
+            start(platform, 1, Mix.WRITES_AND_TRANSACTIONS);
             assertSlowButWorking(platform.measure("commits of 1 to 3 s for 30 s",
                     () -> standby.slowCommits(Duration.ofSeconds(30), new Random(1))));
         }
@@ -147,7 +161,7 @@ class SlowMembersIT {
     void aMemberStopsGracefullyWithSlowCommits() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("slow-commits-stop", 2);
                 SynchronousStandby standby = platform.postgres.startStandby()) {
-            Instance leaving = start(platform, 2, Mix.WRITES).getFirst();
+            Instance leaving = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS).getFirst();
             assertSlowButWorking(platform.measure("commits of 1 to 3 s for 45 s, SIGTERM after 10 s", () -> {
                 CompletableFuture<Void> slow = CompletableFuture.runAsync(
                         () -> standby.slowCommits(Duration.ofSeconds(45), new Random(1)), Thread::startVirtualThread);

@@ -35,7 +35,7 @@ final class SynchronousStandby implements AutoCloseable {
 
     private final Process process;
 
-    SynchronousStandby(SteppingPostgres server, Path directory, Path programs) throws IOException {
+    SynchronousStandby(PostgresServer server, Path directory, Path programs) throws IOException {
         int port = FreePorts.first(1);
         this.process = new ProcessBuilder("sh", "-c", SERVER, "sh", directory.toString(), programs.toString(),
                 String.valueOf(server.port()), String.valueOf(port))

@@ -125,6 +125,14 @@ enum Mutant {
     /** Every lease needs every voter. */
     READ_RENEWS_NOTHING(ScriptedScenario.ONE_MEMBER_SILENT, "Lease", Change.NO, "renewFromArbiter"),
 
+    /** A minority evicts the others as soon as its connections close. */
+    MINORITY_EVICTS_AT_ONCE(ScriptedScenario.MINORITY_SEES_CONNECTIONS_CLOSE, "LiveVoterSelector", Change.YES,
+            "hasLargerSideHadTime"),
+
+    /** A majority that sees only silence does not show that it is alive. */
+    MAJORITY_SHOWS_NO_PRESENCE(ScriptedScenario.MINORITY_SEES_CONNECTIONS_CLOSE, "LiveVoterSelector", Change.NO,
+            "mustShowPresence"),
+
     /** A member blames the others for its own pause. */
     OWN_PAUSE_COUNTED(ScriptedScenario.ALL_MEMBERS_PAUSED, "OwnPauses", Change.NO, "observe"),
 

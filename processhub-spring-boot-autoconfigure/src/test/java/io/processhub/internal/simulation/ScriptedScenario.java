@@ -173,6 +173,10 @@ enum ScriptedScenario {
     /** The children of the others must not wait for a paused member. */
     ONE_MEMBER_SILENT(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::oneMemberSilent),
 
+    /** A member that alone sees its connections close must not evict the majority. */
+    MINORITY_SEES_CONNECTIONS_CLOSE(new DatabaseArbiter(Duration.ofMinutes(2)),
+            SlowMemberScenarios::minoritySeesConnectionsClose),
+
     /** The member that resumes first must not evict the others. */
     ALL_MEMBERS_PAUSED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::allMembersPaused),
 

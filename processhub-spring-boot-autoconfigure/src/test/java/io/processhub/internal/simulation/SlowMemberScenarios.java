@@ -148,6 +148,13 @@ final class SlowMemberScenarios {
         assertThat(stage.advanceUntil(11_000, () -> !stage.a().active().containsKey(key))).as("waited").isFalse();
     }
 
+    static void minoritySeesConnectionsClose(ScenarioCluster stage) {
+        ChildKey key = run(stage, stage.a(), stage.c());
+        stage.simulation().sides().split(List.of(stage.b()), 60_000, 60_001);
+        List.of(stage.a(), stage.c()).forEach(stage.b().side()::remove);
+        assertThat(stage.advanceUntil(16_000, () -> !stage.a().active().containsKey(key))).as("waited").isFalse();
+    }
+
     static void allMembersPaused(ScenarioCluster stage) {
         long records = stage.simulation().arbiter().replacements();
         stage.a().pause(Duration.ofSeconds(30));

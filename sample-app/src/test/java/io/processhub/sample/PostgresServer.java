@@ -18,15 +18,12 @@ import org.springframework.util.FileSystemUtils;
 import static io.processhub.sample.AwaitDefaults.await;
 
 /**
- * A PostgreSQL server whose clock the test sets through libfaketime. It stops when its
- * standard input closes, so it also ends if the test's JVM dies.
+ * A PostgreSQL server. It stops when its standard input closes, so it also ends if the
+ * test's JVM dies.
  */
-final class SteppingPostgres implements AutoCloseable {
+final class PostgresServer implements AutoCloseable {
 
-    private static final String FIND = "ls /usr/lib/postgresql/*/bin/pg_ctl | tail -1;"
-            + " ls /usr/lib/*/faketime/libfaketime.so.1 | tail -1";
-
-    /** Arguments: directory, pg_ctl, libfaketime, port, host. PostgreSQL refuses root. */
+    /** Arguments: directory, pg_ctl, preloaded library, port, host. PostgreSQL rejects root. */
     private static final String SERVER = """
             cd "$1"
             if [ "$(id -u)" = 0 ]; then
@@ -51,23 +48,35 @@ final class SteppingPostgres implements AutoCloseable {
 
     private final Process process;
 
-    /** Start the server, or skip the test if the programs are not installed. */
-    static SteppingPostgres startOrSkip() throws IOException {
-        return startOrSkip("127.0.0.1");
+    /** Start the server, or skip the test if it is not installed. */
+    static PostgresServer startOrSkip(String host) throws IOException {
+        return new PostgresServer(findControl(), "", host);
     }
 
-    static SteppingPostgres startOrSkip(String host) throws IOException {
-        List<String> programs = Shell.run(List.of(FIND)).lines().filter((line) -> line.startsWith("/")).toList();
-        Prerequisites.require(programs.size() == 2, "requires the Debian packages postgresql and faketime");
-        return new SteppingPostgres(programs.getFirst(), programs.getLast(), host);
+    /**
+     * Start a server that supports {@link #setClockOffset}. Use it only in short tests:
+     * libfaketime allocates memory in signal handlers, which can crash the server.
+     */
+    static PostgresServer startWithSettableClockOrSkip() throws IOException {
+        return new PostgresServer(findControl(), find("/usr/lib/*/faketime/libfaketime.so.1", "faketime"), "127.0.0.1");
     }
 
-    private SteppingPostgres(String control, String faketime, String host) throws IOException {
+    private static String findControl() throws IOException {
+        return find("/usr/lib/postgresql/*/bin/pg_ctl", "postgresql");
+    }
+
+    private static String find(String pattern, String debianPackage) throws IOException {
+        String path = Shell.run(List.of("ls " + pattern + " | tail -1")).strip();
+        Prerequisites.require(path.startsWith("/"), "requires the Debian package " + debianPackage);
+        return path;
+    }
+
+    private PostgresServer(String control, String preload, String host) throws IOException {
         this.host = host;
         this.programs = Path.of(control).getParent();
         writeOffset(Duration.ZERO);
         Path log = Files.createDirectories(Path.of("target", "members")).resolve("postgres-" + this.port + ".log");
-        this.process = new ProcessBuilder("sh", "-c", SERVER, "sh", this.directory.toString(), control, faketime,
+        this.process = new ProcessBuilder("sh", "-c", SERVER, "sh", this.directory.toString(), control, preload,
                 String.valueOf(this.port), host)
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
