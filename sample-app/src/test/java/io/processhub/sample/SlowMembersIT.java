@@ -132,6 +132,24 @@ class SlowMembersIT {
         }
     }
 
+        /** The long silence timeout lets the pause last for the whole startup. */
+    @Tag("long")
+    @Test
+    void aMemberThatJoinsWhileAnotherIsPausedStartsAfterThePause() throws Exception {
+        try (TenantDeployment platform = new TenantDeployment("join-pause", 3,
+                "processhub.cluster.silence-timeout=1m")) {
+            platform.deploy(1);
+            Instance paused = start(platform, 1, Mix.NONE).getFirst();
+            assertSafe(platform.measure("join during a pause", () -> {
+                paused.jvm().pause();
+                List<Instance> joining = platform.launch(1);
+                await().until(() -> joining.getFirst().jvm().log().contains("Application startup is waiting"));
+                paused.jvm().resume();
+                platform.awaitReady(joining);
+            }));
+        }
+    }
+
     private static Outcome startSlowly(String name, double cores) throws Exception {
         try (TenantDeployment platform = new TenantDeployment(name, 3)) {
             platform.limitCpu(cores);

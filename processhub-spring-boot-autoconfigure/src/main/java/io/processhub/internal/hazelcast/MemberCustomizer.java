@@ -64,7 +64,8 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
         config.addListenerConfig(new ListenerConfig(this.probe));
         config.addListenerConfig(new ListenerConfig(this.peers));
         HazelcastCluster.reportPeers(config, this.peers);
-        this.recovery = new ClusterRecovery(config, HazelcastHeartbeat.of(config).interval(), () -> this.searched);
+        HazelcastHeartbeat heartbeat = HazelcastHeartbeat.of(config);
+        this.recovery = new ClusterRecovery(config, heartbeat.interval(), heartbeat.timeout(), () -> this.searched);
     }
 
     @Override

@@ -80,12 +80,17 @@ final class Evictions {
         return this.member.hasRunFor(this.times.percent(RESPONSE_PERCENT), since);
     }
 
-    /** Silence distinguishes an eviction from the removal of a voter that is leaving. */
+    /**
+     * Silence distinguishes an eviction from the removal of a voter that is leaving. That
+     * removal can directly follow a pause, so only the whole timeout counts for a voter
+     * that is known to leave.
+     */
     private boolean isSilent(MemberId former) {
         Instant since = this.voters.get(former);
         Duration half = this.times.removalTimeout().dividedBy(2);
+        Duration silence = this.member.membership().hasLeft(former.address()) ? this.times.removalTimeout() : half;
         return since != null && this.member.hasRunFor(half, since)
-                && this.member.hasRunFor(half, this.lease.lastResponse(former));
+                && this.member.hasRunFor(silence, this.lease.lastResponse(former));
     }
 
     private void remove(Member evicted) {

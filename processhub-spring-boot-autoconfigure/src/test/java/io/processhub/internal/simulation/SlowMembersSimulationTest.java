@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
@@ -195,6 +196,52 @@ class SlowMembersSimulationTest {
 
             tenants.assertNoRestart();
             tenants.assertWaitedAtMost(9000);
+        });
+    }
+
+    /** The others may learn only after the pause that the member is leaving. */
+    @ParameterizedTest
+    @ValueSource(ints = { 2, 3 })
+    void aMemberThatPausesWhileItLeavesIsNotEvicted(int members) {
+        Seeds.run(24, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, members);
+            SimNode leaving = tenants.nodes().get(Math.floorMod(seed, members));
+            int pauseAfter = Math.floorMod(seed / members, 4);
+            if (pauseAfter > 0) {
+                leaving.drain();
+                tenants.stage.advance(5 * (pauseAfter - 1));
+            }
+            leaving.pause(Duration.ofSeconds(9));
+            if (pauseAfter == 0) {
+                tenants.watch(8990);
+                leaving.drain();
+                // It is slow to work through its backlog.
+                tenants.stage.simulation()
+                    .network()
+                    .delayRule((from, _, message) -> Duration
+                        .ofMillis((from == leaving && message instanceof VotingMessage.LeaseResponse) ? 600 : 0));
+            }
+
+            tenants.watch(15_000);
+
+            assertThat(tenants.stage.simulation().trace()).noneMatch((line) -> line.contains("evicted"));
+            assertThat(leaving.isAlive()).isFalse();
+            assertThat(tenants.allRunWithin(0)).isTrue();
+        });
+    }
+
+    @Test
+    void aMemberThatVanishesAsItBeginsToLeaveIsEvicted() {
+        Seeds.run(6, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 3);
+            SimNode leaving = tenants.nodes().get(Math.floorMod(seed, 3));
+            tenants.arbiter().outage(Duration.ofSeconds(13));
+            leaving.drain();
+            tenants.stage.advance(1);
+            leaving.crash();
+            leaving.side().map().crashed(leaving);
+
+            assertThat(tenants.allRunWithin(20_000)).isTrue();
         });
     }
 

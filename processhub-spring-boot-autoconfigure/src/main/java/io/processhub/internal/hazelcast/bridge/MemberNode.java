@@ -228,7 +228,14 @@ public final class MemberNode {
     /** Replace the connections to a member. Data in flight is lost. */
     public void reconnect(Member member, String reason) {
         connections(member).forEach((connection) -> connection.close(reason, null));
-        this.node.getServer().getConnectionManager(EndpointQualifier.MEMBER).getOrConnect(member.getAddress());
+        connect(member);
+    }
+
+    /** Return whether a member is connected, and otherwise begin to connect to it. */
+    public boolean connect(Member member) {
+        return this.node.getServer()
+            .getConnectionManager(EndpointQualifier.MEMBER)
+            .getOrConnect(member.getAddress()) != null;
     }
 
     private List<ServerConnection> connections(Member member) {

@@ -12,6 +12,7 @@ import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.protocol.MergePreference;
+import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.Threads;
 import org.slf4j.Logger;
 
@@ -32,19 +33,23 @@ public final class ClusterRecovery {
 
     private final Duration heartbeatInterval;
 
+    private final Duration heartbeatTimeout;
+
     private final MergeSearch merges;
 
     /**
      * Prepare the configuration of a member that is about to start.
      * @param discovered supplies the addresses that discovery has found last
      */
-    public ClusterRecovery(Config config, Duration heartbeatInterval, Supplier<List<Address>> discovered) {
+    public ClusterRecovery(Config config, Duration heartbeatInterval, Duration heartbeatTimeout,
+            Supplier<List<Address>> discovered) {
         this.heartbeatInterval = heartbeatInterval;
+        this.heartbeatTimeout = heartbeatTimeout;
         this.merges = new MergeSearch(discovered);
         config.getMemberAttributeConfig().setAttribute(KEY, "true");
         config.getUserContext().put(KEY, this);
-        // A joining member waits for a connection to each other member. It must not wait
-        // long for a dead one, because a master that only calls waits for its report.
+        // A joining member waits for a connection to each other member. It does so in
+        // start(), because a master that only calls may need its report of a dead one.
         config.getProperties().putIfAbsent("hazelcast.connect.all.wait.seconds", "3");
         if (config.getMemberAttributeConfig().getAttribute(CALL_ONLY) != null) {
             CallOnlyDeference.configure(config);
@@ -87,7 +92,10 @@ public final class ClusterRecovery {
         return this.merges.mayMergeInto(target, System.nanoTime());
     }
 
-    /** Begin to watch, once the member has started. */
+    /**
+     * Begin to watch, once the member has started. A worker then waits until it is
+     * connected to all members, or the silent ones have been removed.
+     */
     public void start(HazelcastInstance hazelcast) {
         MemberNode node = MemberNode.of(hazelcast);
         Contacts contacts = new Contacts(node);
@@ -102,6 +110,23 @@ public final class ClusterRecovery {
             node.suspected().forEach(node::excludeFromMasterElection);
         });
         repeat("processhub-rejoin", node, () -> this.merges.search(node));
+        if (!isCallOnly(hazelcast.getCluster().getLocalMember())) {
+            awaitConnections(node);
+        }
+    }
+
+    /**
+     * Hazelcast discards an operation for a member without a connection, and its sender
+     * notices that only after 30 s.
+     */
+    private void awaitConnections(MemberNode node) {
+        try {
+            Polling.await(() -> node.members().stream().allMatch((member) -> member.localMember() || node.connect(member)),
+                    this.heartbeatTimeout.plus(this.heartbeatInterval));
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private interface Step {
