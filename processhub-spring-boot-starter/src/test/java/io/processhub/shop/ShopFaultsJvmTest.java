@@ -27,6 +27,7 @@ class ShopFaultsJvmTest {
         }
     }
 
+    @Tag("long")
     @Test
     void mySql() throws Exception {
         try (MySqlServer server = MySqlServer.startOrSkip();

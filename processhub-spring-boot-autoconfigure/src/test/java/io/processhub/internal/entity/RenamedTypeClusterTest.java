@@ -85,6 +85,7 @@ class RenamedTypeClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void mySql() {
         try (MySqlServer server = MySqlServer.startOrSkip()) {

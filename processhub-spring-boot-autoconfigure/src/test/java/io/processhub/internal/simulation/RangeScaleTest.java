@@ -18,8 +18,6 @@ import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
@@ -35,9 +33,18 @@ class RangeScaleTest {
     private record Cost(long messages, long bytes, long entries) {
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = { 10, 100 })
-    void messagesAndMemoryDoNotDependOnTheActiveEntities(int members) {
+    @Test
+    void messagesAndMemoryDoNotDependOnTheActiveEntities() {
+        assertCostIsIndependentOfTheEntities(10);
+    }
+
+    @Tag("long")
+    @Test
+    void theyDoNotDependOnThemWithAHundredMembersEither() {
+        assertCostIsIndependentOfTheEntities(100);
+    }
+
+    private static void assertCostIsIndependentOfTheEntities(int members) {
         Cost few = run(members, 1, 0);
         Cost many = run(members, 100, 0);
         System.out.println(members + " members: " + few + " and " + many);
