@@ -13,6 +13,7 @@ import io.processhub.internal.quorum.GrantConsumer;
 import io.processhub.internal.quorum.LeaseTimes;
 import io.processhub.internal.quorum.QuorumProtocol;
 import io.processhub.internal.quorum.QuorumStatus;
+import io.processhub.internal.quorum.VoterCheck;
 import io.processhub.internal.registry.MapCalls;
 import io.processhub.internal.registry.Registry;
 import io.processhub.internal.registry.RegistryView;
@@ -107,7 +108,8 @@ final class CoordinatorParts {
                 () -> arbitrated ? 1 : quorums.published().required());
         this.restarts = new Restarts(member, this.children, this.registry, quorums, this.roles, this.arrivals,
                 this.quarantine, settings.restart(), retryDelay);
-        this.migration = new Migration(member, this.children, view, strategies, this.roles);
+        this.migration = new Migration(member, this.children, view, strategies, this.roles,
+                new VoterCheck(member, this.quorum));
 
         this.lateStarts = new LateStarts(member, view, calls, settings.tombstoneRetention());
         this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.lateStarts);

@@ -21,6 +21,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.quorum.VoterCheck;
 import io.processhub.internal.registry.RegistryView;
 
 /**
@@ -58,6 +59,8 @@ final class Migration {
 
     private final WorkWaits work;
 
+    private final VoterCheck voters;
+
     /**
      * The children whose beans the target should create in advance, by target node. The
      * requests are sent at the end of {@link #round()}.
@@ -67,7 +70,9 @@ final class Migration {
     /** When the scheduled timer triggers the next {@link #round()}. */
     private Instant nextRound = Instant.MIN;
 
-    Migration(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies, Roles roles) {
+    Migration(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies, Roles roles,
+            VoterCheck voters) {
+        this.voters = voters;
         this.member = member;
         this.children = children;
         this.view = view;
@@ -157,7 +162,11 @@ final class Migration {
     /** Begin as many moves as the strategy allows and the targets can accept. */
     void round() {
         this.work.round();
-        if (this.member.isDraining() || !this.moves.waitsForPartitions(this.member.now())) {
+        boolean mayBegin = this.member.isDraining() || !this.moves.waitsForPartitions(this.member.now());
+        if (!mayBegin || this.moves.waiting() == 0) {
+            this.voters.cancel();
+        }
+        if (mayBegin) {
             beginMoves();
         }
         this.work.scheduleRound();
@@ -171,7 +180,8 @@ final class Migration {
         }
         Set<ChildKey> slow = slow();
         int moving = this.moves.moving().size() - slow.size() + away;
-        int admitted = this.strategies.admit(moving, this.moves.waiting(), this.member.isDraining());
+        int admitted = (this.moves.waiting() > 0 && !this.voters.haveAllResponded()) ? 0
+                : this.strategies.admit(moving, this.moves.waiting(), this.member.isDraining());
         (this.member.isDraining() ? this.moves.begin(admitted) : this.moves.beginSlowly(admitted, slow))
             .forEach(this::begin);
         this.toPrepare.forEach((node, specs) -> Outbox.chunks(specs)

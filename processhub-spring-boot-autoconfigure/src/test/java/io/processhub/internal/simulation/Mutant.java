@@ -133,6 +133,9 @@ enum Mutant {
     MAJORITY_SHOWS_NO_PRESENCE(ScriptedScenario.MINORITY_SEES_CONNECTIONS_CLOSE, "LiveVoterSelector", Change.NO,
             "mustShowPresence"),
 
+    /** A child stops for a move although a voter is silent. */
+    MOVE_IGNORES_SILENCE(ScriptedScenario.MEMBER_LEAVES_DURING_SILENCE, "VoterCheck", Change.YES, "haveAllResponded"),
+
     /** A member blames the others for its own pause. */
     OWN_PAUSE_COUNTED(ScriptedScenario.ALL_MEMBERS_PAUSED, "OwnPauses", Change.NO, "observe"),
 

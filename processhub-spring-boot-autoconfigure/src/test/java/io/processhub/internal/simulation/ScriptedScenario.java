@@ -177,6 +177,10 @@ enum ScriptedScenario {
     MINORITY_SEES_CONNECTIONS_CLOSE(new DatabaseArbiter(Duration.ofMinutes(2)),
             SlowMemberScenarios::minoritySeesConnectionsClose),
 
+    /** A child must keep running for as long as a silent voter would block its move. */
+    MEMBER_LEAVES_DURING_SILENCE(new DatabaseArbiter(Duration.ofMinutes(2)),
+            SlowMemberScenarios::memberLeavesDuringSilence),
+
     /** The member that resumes first must not evict the others. */
     ALL_MEMBERS_PAUSED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::allMembersPaused),
 

@@ -155,6 +155,14 @@ final class SlowMemberScenarios {
         assertThat(stage.advanceUntil(16_000, () -> !stage.a().active().containsKey(key))).as("waited").isFalse();
     }
 
+    static void memberLeavesDuringSilence(ScenarioCluster stage) {
+        ChildKey key = run(stage, stage.a(), stage.c());
+        stage.b().pause(Duration.ofSeconds(9));
+        stage.a().drain();
+        assertThat(stage.advanceUntil(8900, () -> !stage.a().active().containsKey(key))).as("waited").isFalse();
+        stage.awaitActive(key, stage.c());
+    }
+
     static void allMembersPaused(ScenarioCluster stage) {
         long records = stage.simulation().arbiter().replacements();
         stage.a().pause(Duration.ofSeconds(30));

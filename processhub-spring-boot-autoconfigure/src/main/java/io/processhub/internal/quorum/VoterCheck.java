@@ -1,0 +1,61 @@
+package io.processhub.internal.quorum;
+
+import java.time.Duration;
+import java.time.Instant;
+
+import io.processhub.internal.protocol.LocalMember;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that every voter responds before a child stops for a move. Under an arbiter, its
+ * next member needs all votes, so the child would be down for as long as a voter is
+ * silent.
+ */
+public final class VoterCheck {
+
+    /** How long the responses count after the last one has arrived. */
+    private static final Duration VALIDITY = Duration.ofMillis(250);
+
+    private final LocalMember member;
+
+    private final Voting voting;
+
+    private final Lease lease;
+
+    private @Nullable Instant requestedAt;
+
+    private Instant validUntil = Instant.MIN;
+
+    public VoterCheck(LocalMember member, QuorumProtocol quorum) {
+        this.member = member;
+        this.voting = quorum.voting();
+        this.lease = quorum.lease();
+    }
+
+    /**
+     * Return whether all voters have just responded. If not, send them a request. Call
+     * this method or {@link #cancel()} again after each input.
+     */
+    public boolean haveAllResponded() {
+        Instant now = this.member.now();
+        if (!this.voting.isArbitrated() || now.isBefore(this.validUntil)) {
+            return true;
+        }
+        if (this.requestedAt == null) {
+            this.requestedAt = now;
+            this.lease.renewSoon();
+        }
+        if (!this.lease.isConfirmedSince(this.requestedAt)) {
+            return false;
+        }
+        this.requestedAt = null;
+        this.validUntil = now.plus(VALIDITY);
+        return true;
+    }
+
+    /** Ignore the responses to the current request, which would be outdated later. */
+    public void cancel() {
+        this.requestedAt = null;
+    }
+
+}
