@@ -426,8 +426,8 @@ public final class Lease {
         if (askedAt != null && present != null && present.hasVoter(this.member.self())
                 && !voter.equals(this.member.self()) && !peer.confirmedIn.equals(Term.NONE)
                 && this.member.hasRunFor(this.times.percent(150), askedAt)) {
-            this.member.info(String.format(Locale.ROOT, "Member %s responds again after a silence of %.1f s.", voter,
-                    this.member.runningSince(askedAt).toMillis() / 1000.0));
+            this.member.info(String.format(Locale.ROOT, "Member %s responds again after a silence of at least %.1f s.",
+                    voter, this.member.runningSince(askedAt).toMillis() / 1000.0));
         }
     }
 

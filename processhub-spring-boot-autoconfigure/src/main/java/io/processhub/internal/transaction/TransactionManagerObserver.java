@@ -203,7 +203,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
                     throw new CannotCreateTransactionException("No child has obtained a database connection for "
                             + TransactionManagerObserver.this.maxStall.get().toSeconds()
                             + " s (processhub.durability.time-limit). The database is down, or callers hold all pooled connections while they wait."
-                            + " Call children outside transactions, use hub.send, or raise processhub.durability.connections.",
+                            + " If the database is up, call children outside transactions, use hub.send, or raise processhub.durability.connections.",
                             failure);
                 }
             }
