@@ -17,9 +17,12 @@ import io.processhub.State;
 import io.processhub.deployed.DeployedInstance.Account;
 import io.processhub.deployed.DeployedInstance.Deposits;
 import io.processhub.deployed.DeployedInstance.WebTier;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.sample.SampleApplication;
 import io.processhub.sample.Tethered;
 
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringApplication;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ExceptionHandler;
@@ -103,7 +106,7 @@ public final class TenantInstance {
     }
 
     @RestController
-    record TenantCalls(ProcessHubTemplate hub) {
+    record TenantCalls(ProcessHubTemplate hub, ObjectProvider<LocalHub> local) {
 
         @PostMapping("/tenants/{id}/increment")
         int increment(@PathVariable String id) {
@@ -113,6 +116,14 @@ public final class TenantInstance {
         @PostMapping("/tenants/{id}/count")
         int count(@PathVariable String id) {
             return this.hub.client(TenantApi.class, id).count();
+        }
+
+        @GetMapping("/ranges")
+        long ranges() {
+            return EntityRanges.allOf("account")
+                .stream()
+                .filter((range) -> this.local.getObject().ownership().registry().find(range).isPresent())
+                .count();
         }
 
         @GetMapping("/library")

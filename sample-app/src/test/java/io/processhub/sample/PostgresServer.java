@@ -23,7 +23,10 @@ import static io.processhub.sample.AwaitDefaults.await;
  */
 final class PostgresServer implements AutoCloseable {
 
-    /** Arguments: directory, pg_ctl, preloaded library, port, host. PostgreSQL rejects root. */
+    /**
+     * Arguments: directory, pg_ctl, preloaded library, port, host. PostgreSQL rejects
+     * root.
+     */
     private static final String SERVER = """
             cd "$1"
             if [ "$(id -u)" = 0 ]; then

@@ -44,6 +44,7 @@ class PresetSoakIT {
             platform.limitCpu(0.5);
             platform.deploy(MEMBERS);
             platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
+            platform.startAllRanges();
             long end = System.nanoTime() + DURATION.toNanos();
             while (System.nanoTime() - end < 0) {
                 disturb(platform, standby);
@@ -62,7 +63,8 @@ class PresetSoakIT {
         switch (this.random.nextInt(8)) {
             case 0, 1, 2 -> check(platform, "pause" + target, false, () -> platform.pause(worker, time));
             case 3, 4, 5 -> check(platform, "network drop" + target, false, () -> platform.isolate(worker, time));
-            case 6 -> check(platform, "commits of 1 to 3 s for 15 s", false, () -> standby.slowCommits(Duration.ofSeconds(15), this.random));
+            case 6 -> check(platform, "commits of 1 to 3 s for 15 s", false,
+                    () -> standby.slowCommits(Duration.ofSeconds(15), this.random));
             default -> check(platform, "replacement of instance " + platform.workers.getFirst().place(), true,
                     platform::replaceOldest);
         }

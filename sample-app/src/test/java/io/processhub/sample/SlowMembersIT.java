@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.processhub.deployed.TenantInstance;
@@ -69,6 +70,31 @@ class SlowMembersIT {
         }
     }
 
+    /** About half of the IDs belong to the healthy member. */
+    @Tag("long")
+    @Test
+    void newEntitiesOfTheHealthyMemberDoNotWaitForAPausedOne() throws Exception {
+        try (TenantDeployment platform = new TenantDeployment("new-ids", 2)) {
+            List<Instance> workers = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
+            platform.startAllRanges();
+            workers.getLast().jvm().pause();
+            List<CompletableFuture<Result>> calls = IntStream.range(1000, 1040)
+                .mapToObj((id) -> CompletableFuture.supplyAsync(
+                        () -> TenantLoad.call(workers.getFirst(), "/call/" + id + "/" + -id),
+                        Thread::startVirtualThread))
+                .toList();
+            Trial.hold(SHORT_SILENCE);
+            workers.getLast().jvm().resume();
+
+            List<Result> results = calls.stream().map(CompletableFuture::join).toList();
+            System.out.println("Calls to new IDs in ms: " + results.stream().map(Result::millis).sorted().toList());
+            this.softly.assertThat(results)
+                .allMatch((call) -> call.failure().isEmpty())
+                .filteredOn((call) -> call.millis() <= UNDISTURBED_GAP_MILLIS)
+                .hasSizeGreaterThanOrEqualTo(10);
+        }
+    }
+
     @Tag("long")
     @Test
     void shortNetworkDropsFailNoCallAndRestartNoChild() throws Exception {
@@ -118,7 +144,7 @@ class SlowMembersIT {
             .noneMatch((call) -> call.failure().orElseThrow().contains("UNKNOWN_CHILD"));
     }
 
-        @Tag("long")
+    @Tag("long")
     @Test
     void aRollingDeploymentOnHalfACoreFailsNoCall() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("half-core-deployment", 4)) {
@@ -132,7 +158,7 @@ class SlowMembersIT {
         }
     }
 
-        /** The long silence timeout lets the pause last for the whole startup. */
+    /** The long silence timeout lets the pause last for the whole startup. */
     @Tag("long")
     @Test
     void aMemberThatJoinsWhileAnotherIsPausedStartsAfterThePause() throws Exception {
@@ -375,11 +401,23 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void allChildrenRunWithinTwoSecondsOfAKill() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("kill", 3)) {
+        killTwoOfThree("kill", AFTER_KILL, (_) -> {
+        });
+    }
+
+    @Tag("long")
+    @Test
+    void aThousandRangesAddAtMostASecondToATakeover() throws Exception {
+        killTwoOfThree("kill-ranges", AFTER_KILL.plusSeconds(1), TenantDeployment::startAllRanges);
+    }
+
+    private void killTwoOfThree(String name, Duration limit, Consumer<TenantDeployment> preparation) throws Exception {
+        try (TenantDeployment platform = new TenantDeployment(name, 3)) {
             Instance oldest = platform.deploy(1).getFirst();
             Instance younger = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS).getLast();
-            assertTakeover(platform, "kill -9 of the oldest of three", oldest, () -> platform.kill(oldest), AFTER_KILL);
-            assertTakeover(platform, "kill -9 of one of two", younger, () -> platform.kill(younger), AFTER_KILL);
+            preparation.accept(platform);
+            assertTakeover(platform, "kill -9 of the oldest of three", oldest, () -> platform.kill(oldest), limit);
+            assertTakeover(platform, "kill -9 of one of two", younger, () -> platform.kill(younger), limit);
         }
     }
 

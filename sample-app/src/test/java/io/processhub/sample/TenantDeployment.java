@@ -165,6 +165,15 @@ final class TenantDeployment extends Platform {
         measure("warm-up", () -> Trial.hold(Duration.ofSeconds(5)));
     }
 
+    /** Use so many entities that all their ranges start. */
+    void startAllRanges() {
+        Instance worker = this.workers.getFirst();
+        for (int id = 100; id < 400; id++) {
+            assertThat(TenantLoad.call(worker, "/call/" + id + "/" + -id).failure()).isEmpty();
+        }
+        await().until(() -> worker.api().get("/ranges").text().equals("1024"));
+    }
+
     /** Start the load. The next measurement begins now. */
     void startLoad(Mix mix) {
         this.measuredUntil = System.nanoTime();

@@ -1,6 +1,7 @@
 package io.processhub.internal.hub;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +10,7 @@ import java.util.stream.Stream;
 import io.processhub.ChildEnding;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -120,6 +122,18 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
             .distribution()
             .owners(List.of(EntityKeys.spec(entity)), this.hub.acceptingMembers(), 1)
             .getOrDefault(entity, List.of());
+    }
+
+    /** Return the children that the distribution strategy places on this member. */
+    List<ChildSpec> ownedOf(List<ChildSpec> specs) {
+        Map<ChildKey, List<Member>> owners = this.hub.ownership()
+            .distribution()
+            .owners(specs, this.hub.acceptingMembers(), 1);
+        return specs.stream()
+            .filter((spec) -> owners.getOrDefault(spec.key(), List.of())
+                .stream()
+                .anyMatch((owner) -> owner.id().equals(this.self)))
+            .toList();
     }
 
     CompletionStage<@Nullable ChildRecord> read(ChildKey key) {

@@ -91,6 +91,11 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
     }
 
     @Override
+    public boolean isRedistributing() {
+        return this.coordinator.isRedistributing();
+    }
+
+    @Override
     public boolean hasEnded() {
         return this.coordinator.hasEnded();
     }

@@ -13,6 +13,7 @@ import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessagePoller;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.range.RangeConversion;
+import io.processhub.internal.range.RangeStarter;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.type.ChildClient;
@@ -80,6 +81,9 @@ final class HostingWork {
         }
         this.timer.add("maintain the ranges", this.entityRequests.ranges());
         this.timer.add("convert the ranges", conversion());
+        if (this.host.lease().isRequired()) {
+            this.timer.add("start the remaining ranges", starter());
+        }
         this.timer.add("report the active entities", this.entityRequests.directory().counts());
     }
 
@@ -105,6 +109,14 @@ final class HostingWork {
                 () -> view.quorum().held() && view.knowsAllNodes(),
                 (keys) -> this.member.requests().stopUnchecked(keys, Ending.BY_HUB),
                 this.entityRequests.reactivation()::request);
+    }
+
+    private RangeStarter starter() {
+        HubView view = this.member.view();
+        return new RangeStarter(
+                this.setup.types().entityTypes(Object.class), view.records(), () -> this.member.isReady()
+                        && view.settings().usesRanges() && view.knowsAllNodes() && !view.isRedistributing(),
+                this.member.locator()::ownedOf, this.member.requests()::activate);
     }
 
     void stop() {

@@ -63,6 +63,11 @@ interface HubView {
         return false;
     }
 
+    /** Return whether this member is moving or taking over children. */
+    default boolean isRedistributing() {
+        return false;
+    }
+
     /** Return whether this member has left the hub. */
     default boolean hasEnded() {
         return false;

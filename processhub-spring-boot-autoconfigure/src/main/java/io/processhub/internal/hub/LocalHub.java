@@ -583,7 +583,7 @@ public final class LocalHub implements Hub {
 
     @Override
     public boolean isLocked() {
-        return this.run.control().filter((control) -> control.coordinator().isRedistributing()).isPresent();
+        return this.run.view().isRedistributing();
     }
 
 }

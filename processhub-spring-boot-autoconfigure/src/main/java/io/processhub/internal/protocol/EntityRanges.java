@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -43,13 +44,23 @@ public record EntityRanges(ConsistentHashing ring) implements DistributionStrate
 
     /** Return the key of an entity's range. */
     public static ChildKey of(ChildKey entity) {
-        return key(entity, number(entity));
+        return key(EntityKeys.type(entity), number(entity));
     }
 
     /** Return the spec that starts the range of an entity. */
     public static ChildSpec spec(ChildKey entity) {
-        return DurableRecords.marked(ChildSpec.of(of(entity).value(), TYPE_PREFIX + EntityKeys.type(entity), Json.NULL)
-            .restart(EntityKeys.RESTART), false);
+        return spec(EntityKeys.type(entity), of(entity));
+    }
+
+    /** Return the spec that starts a range of an entity type. */
+    public static ChildSpec spec(String type, ChildKey range) {
+        return DurableRecords
+            .marked(ChildSpec.of(range.value(), TYPE_PREFIX + type, Json.NULL).restart(EntityKeys.RESTART), false);
+    }
+
+    /** Return the keys of all ranges of an entity type. */
+    public static List<ChildKey> allOf(String type) {
+        return IntStream.range(0, 1 << BITS).mapToObj((number) -> key(type, number)).toList();
     }
 
     /** Return the type of a range's entities. */
@@ -72,8 +83,8 @@ public record EntityRanges(ConsistentHashing ring) implements DistributionStrate
         return (int) (TextHash.spread(entity.value().hashCode()) >>> (Long.SIZE - BITS));
     }
 
-    private static ChildKey key(ChildKey entity, int number) {
-        return ChildKey.of(PREFIX + EntityKeys.type(entity).hashCode() + "/" + number);
+    private static ChildKey key(String type, int number) {
+        return ChildKey.of(PREFIX + type.hashCode() + "/" + number);
     }
 
     public static boolean isRange(ChildKey key) {

@@ -121,7 +121,8 @@ public final class ClusterRecovery {
      */
     private void awaitConnections(MemberNode node) {
         try {
-            Polling.await(() -> node.members().stream().allMatch((member) -> member.localMember() || node.connect(member)),
+            Polling.await(
+                    () -> node.members().stream().allMatch((member) -> member.localMember() || node.connect(member)),
                     this.heartbeatTimeout.plus(this.heartbeatInterval));
         }
         catch (InterruptedException ex) {

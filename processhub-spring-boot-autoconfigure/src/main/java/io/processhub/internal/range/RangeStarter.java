@@ -1,0 +1,84 @@
+package io.processhub.internal.range;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildSpec;
+import io.processhub.StartResult;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.registry.RegistryView;
+
+/**
+ * Starts the remaining ranges of an entity type that has many IDs, before their first
+ * calls. A start needs every member, so the first call to a range would otherwise wait
+ * for a silent member, even if the range belongs to another one. Each member starts the
+ * ranges that it owns, a batch at a time.
+ */
+public final class RangeStarter implements Runnable {
+
+    /**
+     * How many ranges of a type must have been needed. A type with fewer IDs rarely gets
+     * a new one, and its empty ranges would only prolong every move and takeover.
+     */
+    static final int THRESHOLD = 128;
+
+    private static final int BATCH = 32;
+
+    private static final int RUNS_PER_SCAN = 10;
+
+    private final Map<String, List<ChildKey>> ranges = new LinkedHashMap<>();
+
+    private final RegistryView view;
+
+    private final BooleanSupplier calm;
+
+    private final UnaryOperator<List<ChildSpec>> owned;
+
+    private final Function<List<ChildSpec>, CompletableFuture<StartResult>> starts;
+
+    private CompletableFuture<Boolean> batch = CompletableFuture.completedFuture(false);
+
+    private int skippedRuns;
+
+    /**
+     * Create an instance for the hub's timer.
+     * @param calm whether the cluster uses ranges, has a quorum and is not changing
+     * @param owned selects the ranges that belong on this member
+     */
+    public RangeStarter(List<String> types, RegistryView view, BooleanSupplier calm,
+            UnaryOperator<List<ChildSpec>> owned, Function<List<ChildSpec>, CompletableFuture<StartResult>> starts) {
+        types.forEach((type) -> this.ranges.put(type, EntityRanges.allOf(type)));
+        this.view = view;
+        this.calm = calm;
+        this.owned = owned;
+        this.starts = starts;
+    }
+
+    @Override
+    public void run() {
+        if (!this.batch.isDone() || !this.calm.getAsBoolean()
+                || !this.batch.join() && ++this.skippedRuns < RUNS_PER_SCAN) {
+            return;
+        }
+        this.skippedRuns = 0;
+        List<ChildSpec> next = this.ranges.keySet().stream().flatMap(this::missing).limit(BATCH).toList();
+        this.batch = next.isEmpty() ? CompletableFuture.completedFuture(false)
+                : this.starts.apply(next).handle((result, failure) -> failure == null && result.errors().isEmpty());
+    }
+
+    private Stream<ChildSpec> missing(String type) {
+        List<ChildKey> all = Objects.requireNonNull(this.ranges.get(type));
+        List<ChildKey> missing = all.stream().filter((key) -> this.view.find(key).isEmpty()).toList();
+        return (missing.isEmpty() || all.size() - missing.size() < THRESHOLD) ? Stream.empty()
+                : this.owned.apply(missing.stream().map((key) -> EntityRanges.spec(type, key)).toList()).stream();
+    }
+
+}

@@ -1,0 +1,55 @@
+package io.processhub.internal.range;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.test.TestMember;
+import io.processhub.test.ClusterTestKit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+@Tag("extended")
+class RangeStarterClusterTest {
+
+    @Test
+    void allRangesOfATypeWithManyIdsRunEvenAfterACordon() {
+        try (ClusterTestKit cluster = ClusterTestKit.of(Notes.class)
+            .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
+                    "processhub.partition-tolerance.strategy=database")
+            .start(2)) {
+            TestMember first = cluster.members().getFirst();
+            TestMember second = cluster.members().getLast();
+            int all = EntityRanges.allOf("note").size();
+            cluster.hub().entity(Notes.SubscriberApi.class, "only").append(1);
+            List<String> ids = IntStream.range(0, 2 * RangeStarter.THRESHOLD).mapToObj((i) -> "id" + i).toList();
+
+            ids.forEach((id) -> cluster.hub().entity(Notes.NoteApi.class, id).append(1));
+
+            await().until(() -> heldRanges(first, "note") + heldRanges(second, "note") == all);
+            assertThat(heldRanges(first, "subscriber") + heldRanges(second, "subscriber")).isOne();
+            await().untilAsserted(() -> assertThat(first.hub().children()).hasSize(ids.size() + 1));
+
+            second.hub().cordon();
+            ids.forEach((id) -> cluster.hub().stop(EntityKeys.of("note", id).value()).join().orThrow());
+
+            await().until(() -> heldRanges(first, "note") == all);
+            assertThat(heldRanges(second, "note")).isZero();
+        }
+    }
+
+    private static long heldRanges(TestMember member, String type) {
+        return EntityRanges.allOf(type)
+            .stream()
+            .flatMap((range) -> member.bean(LocalHub.class).ownership().registry().find(range).stream())
+            .filter((range) -> range.claimOf(member.hub().localMember().id()) != null)
+            .count();
+    }
+
+}
