@@ -136,6 +136,7 @@ class TransactionCostClusterTest {
                 assertThat(account.keyed("k" + key).transactional(booking)).isEqualTo((key + 1) * (key + 2) / 2);
             }
             assertThat(executions).hasValue(count);
+            assertThat(keyLookups).hasValueGreaterThan(before);
             account.move();
         }
     }
@@ -198,7 +199,7 @@ class TransactionCostClusterTest {
                         public void write(byte[] bytes, int offset, int length) throws IOException {
                             requests.set(requests.get() + 1);
                             if (new String(bytes, offset, length, StandardCharsets.ISO_8859_1)
-                                .contains("select id, received_at")) {
+                                .contains("select id, received_at, reply")) {
                                 keyLookups.incrementAndGet();
                             }
                             this.out.write(bytes, offset, length);
