@@ -7,8 +7,8 @@ import io.processhub.internal.protocol.LocalMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that every voter responds before a child stops for a move. Under an arbiter, its
- * next member needs all votes, so the child would be down for as long as a voter is
+ * Checks that every voter responds before a child stops for a move. Under an arbiter, the
+ * target member needs all votes, so the child would be down for as long as a voter is
  * silent.
  */
 public final class VoterCheck {

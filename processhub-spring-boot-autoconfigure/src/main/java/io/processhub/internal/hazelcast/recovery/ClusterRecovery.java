@@ -48,8 +48,8 @@ public final class ClusterRecovery {
         this.merges = new MergeSearch(discovered);
         config.getMemberAttributeConfig().setAttribute(KEY, "true");
         config.getUserContext().put(KEY, this);
-        // A joining member waits for a connection to each other member. It does so in
-        // start(), because a master that only calls may need its report of a dead one.
+        // Shorten Hazelcast's wait for the connections to all members. start() waits
+        // instead, when this member can already report a dead one to a call-only master.
         config.getProperties().putIfAbsent("hazelcast.connect.all.wait.seconds", "3");
         if (config.getMemberAttributeConfig().getAttribute(CALL_ONLY) != null) {
             CallOnlyDeference.configure(config);
