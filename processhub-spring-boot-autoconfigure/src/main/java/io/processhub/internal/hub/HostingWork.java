@@ -13,6 +13,7 @@ import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessagePoller;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.range.RangeConversion;
+import io.processhub.internal.range.RangeResumer;
 import io.processhub.internal.range.RangeStarter;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.MessageStore;
@@ -73,6 +74,7 @@ final class HostingWork {
         this.entities.startRetention(this.polling, this.calls);
         pollDatabase(statesInDoubt);
         this.polling.start("search for stored types that no member defines", this.undefinedTypes);
+        this.polling.start("resume the entities of stopped ranges", resumer());
         this.timer.add("check the stored states", this.states);
         this.timer.add("fire alarms and passivate entities", this.host.timers());
         if (this.setup.types().names().stream().anyMatch(this.setup.types()::hasState)) {
@@ -109,6 +111,17 @@ final class HostingWork {
                 () -> view.quorum().held() && view.knowsAllNodes(),
                 (keys) -> this.member.requests().stopUnchecked(keys, Ending.BY_HUB),
                 this.entityRequests.reactivation()::request);
+    }
+
+    private RangeResumer resumer() {
+        return new RangeResumer(
+                this.setup.types()
+                    .entityTypes(Object.class)
+                    .stream()
+                    .filter(this.setup.types()::worksUncalled)
+                    .toList(),
+                this.entityRequests.ranges().rules(), this.setup.states().store().memory(),
+                this.member.requests()::activate);
     }
 
     private RangeStarter starter() {

@@ -15,8 +15,6 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.store.StateQueries;
-import io.processhub.runtime.StoredState;
 import org.slf4j.Logger;
 
 /**
@@ -93,10 +91,9 @@ public final class RangeConversion implements Runnable {
             }
         }
         else if (this.host.types().worksUncalled(EntityRanges.entityType(stopped.spec()))
-                && this.host.checkpoints().store().memory() instanceof StateQueries map) {
+                && !this.rules.usesRanges().getAsBoolean()) {
             try {
-                StoredState list = map.peek(stopped.key());
-                RememberedEntities.decode((list != null) ? list.bytes() : null).forEach(this.wake);
+                RememberedEntities.drain(this.host.checkpoints().store().memory(), stopped.key(), this.wake);
             }
             catch (RuntimeException ex) {
                 log.warn("Failed to read the active entities of range {}; they continue at their next call: {}",

@@ -12,7 +12,9 @@ import io.processhub.ChildKey;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.store.StateQueries;
 import io.processhub.internal.store.StateStore;
+import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,12 +76,15 @@ final class RememberedEntities {
         this.changed = false;
         try {
             if (this.version < 0) {
+                // Opening discards a list from before the range was stopped.
+                List<ChildKey> earlier = inherit(read(this.store, this.claim.key()));
                 StateCopy entry = this.store.open(this.claim).toCompletableFuture().join();
                 // A merge of the maps can raise the epoch.
                 this.claim = new StateClaim(this.claim.key(), this.claim.startId(),
                         entry.epoch() + ((entry.startId() != this.claim.startId()) ? 1 : 0));
                 this.version = entry.version();
-                inherited.accept(inherit(decode(entry.bytes())));
+                inherited.accept(
+                        Stream.concat(earlier.stream(), inherit(decode(entry.bytes())).stream()).distinct().toList());
             }
             List<ChildKey> omitted = List.copyOf(this.removed);
             byte[] list = ValueJson.PLAIN
@@ -110,7 +115,34 @@ final class RememberedEntities {
         }
     }
 
-    static List<ChildKey> decode(byte @Nullable [] list) {
+    /** Return the stored list of a range. This method blocks. */
+    static List<ChildKey> read(StateStore store, ChildKey range) {
+        StoredState entry = peek(store, range);
+        return decode((entry != null) ? entry.bytes() : null);
+    }
+
+    private static @Nullable StoredState peek(StateStore store, ChildKey range) {
+        return (store instanceof StateQueries map) ? map.peek(range) : null;
+    }
+
+    /**
+     * Pass on the entities of a converted range, and empty its list. After a conversion
+     * back, the list would revive entities that have been deleted since. This method
+     * blocks.
+     */
+    static void drain(StateStore store, ChildKey range, Consumer<ChildKey> action) {
+        StoredState entry = peek(store, range);
+        if (entry != null) {
+            decode(entry.bytes()).forEach(action);
+            store
+                .save(new StateClaim(range, entry.startId(), entry.epoch()), entry.version() + 1,
+                        "[]".getBytes(StandardCharsets.UTF_8))
+                .toCompletableFuture()
+                .join();
+        }
+    }
+
+    private static List<ChildKey> decode(byte @Nullable [] list) {
         return (list != null && ValueJson.PLAIN.read(new String(list, StandardCharsets.UTF_8),
                 String[].class) instanceof String[] ids) ? Stream.of(ids).map(ChildKey::of).toList() : List.of();
     }

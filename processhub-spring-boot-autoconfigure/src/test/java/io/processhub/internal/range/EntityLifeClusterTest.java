@@ -21,8 +21,12 @@ import io.processhub.AlarmListener;
 import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
+import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
+import io.processhub.HubProcess;
+import io.processhub.HubScheduled;
 import io.processhub.Ownership;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
@@ -38,6 +42,8 @@ import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -134,6 +140,57 @@ class EntityLifeClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({ "leaves, database", "is killed, divergence" })
+    void workContinuesWhenItsTypeReturnsToTheCluster(String end, String strategy) {
+        try (Trial trial = new Trial(Disturbance.KILL)) {
+            ClusterTestKit cluster = trial.cluster;
+            trial.configure()
+                .properties("test.types=false", "processhub.partition-tolerance.strategy=" + strategy)
+                .start(1);
+            cluster.join("test.types=true");
+            List<String> ids = Stream.generate(() -> trial.create(Activity.SCHEDULED)).limit(10).toList();
+            trial.ids.put(Activity.SCHEDULED, ids.getFirst());
+            String deleted = trial.create(Activity.DELETED);
+            trial.delete(deleted).join();
+            String timed = trial.create(Activity.ALARM);
+            trial.victim().hub().entity(CounterApi.class, timed).addAt(trial.clock.instant().plus(LATER));
+            trial.victim()
+                .hub()
+                .send(HubMessage.toEntity(CounterApi.class, timed, (counter) -> counter.add(1)).after(LATER));
+            trial.victim().hub().start(ChildSpec.of(trial.prefix, "worker", null)).join().orThrow();
+            ids.forEach((id) -> trial.awaitTicks(id, 2));
+
+            if (end.equals("leaves")) {
+                cluster.leave(trial.victim());
+            }
+            else {
+                cluster.kill(trial.victim());
+            }
+            LocalHub other = cluster.members().getFirst().bean(LocalHub.class);
+            await().until(() -> trial.ranges.stream()
+                .map(other.registry()::row)
+                .allMatch((row) -> row == null || row.isRemoved()));
+            if (strategy.equals("database")) {
+                // No member remains that has seen the type.
+                cluster.join();
+                cluster.leave(cluster.members().getFirst());
+            }
+            trial.clock.advance(LATER);
+            // A call may start a range before the hub does.
+            cluster.join("test.types=true").hub().entity(TickerApi.class, trial.neighbor(Activity.SCHEDULED)).add(0);
+
+            ids.forEach((id) -> trial.awaitTicks(id, 2));
+            await().until(() -> {
+                trial.clock.advance(Duration.ofSeconds(1));
+                return trial.stored(CounterApi.class, timed).equals(Optional.of(3));
+            });
+            assertThat(trial.stored(TickerApi.class, deleted)).isEmpty();
+            cluster.awaitRunning(trial.prefix);
+            cluster.awaitRunning("@schedule/report");
+        }
+    }
+
     private static final class Trial implements AutoCloseable {
 
         private final Disturbance disturbance;
@@ -157,18 +214,31 @@ class EntityLifeClusterTest {
         }
 
         void start() {
-            this.cluster
+            configure().start(2);
+        }
+
+        ClusterTestKit configure() {
+            return this.cluster
                 .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
                         "spring.main.web-application-type=none", "processhub.max-active-entities=100")
                 .properties((this.disturbance == Disturbance.LOST_QUORUM)
                         ? new String[] { "processhub.partition-tolerance.strategy=static-quorum",
                                 "processhub.partition-tolerance.static-quorum.quorum-size=2" }
-                        : new String[0])
-                .start(2);
+                        : new String[0]);
         }
 
         private ProcessHubTemplate hub() {
             return this.cluster.hub();
+        }
+
+        /** Return the hub of the first member that has the entity types. */
+        private ProcessHubTemplate typed() {
+            return this.cluster.members()
+                .stream()
+                .map(TestMember::hub)
+                .filter((hub) -> hub.localMember().application().types().contains("ticker"))
+                .findFirst()
+                .orElseThrow();
         }
 
         TestMember victim() {
@@ -197,7 +267,7 @@ class EntityLifeClusterTest {
                 if (ownership.owners(List.of(EntityKeys.spec(key)), hub().members())
                     .getOrDefault(key, List.of())
                     .contains(victim().hub().localMember()) && this.ranges.add(EntityRanges.of(key))) {
-                    hub().entity(api(activity), id).add(1);
+                    victim().hub().entity(api(activity), id).add(1);
                     assertThat(victim().runs(key.value())).isTrue();
                     return id;
                 }
@@ -208,7 +278,7 @@ class EntityLifeClusterTest {
             return CompletableFuture.runAsync(
                     () -> await().pollDelay(Duration.ZERO)
                         .ignoreExceptions()
-                        .untilAsserted(() -> hub().deleteEntity(TickerApi.class, id).join()),
+                        .untilAsserted(() -> typed().deleteEntity(TickerApi.class, id).join()),
                     Thread::startVirtualThread);
         }
 
@@ -307,7 +377,7 @@ class EntityLifeClusterTest {
         }
 
         Optional<Integer> stored(Class<?> api, String id) {
-            return hub().entities(api, Integer.class).find(id);
+            return typed().entities(api, Integer.class).find(id);
         }
 
         private String id(Activity activity) {
@@ -442,10 +512,30 @@ class EntityLifeClusterTest {
 
     }
 
+    @HubProcess("worker")
+    @ConditionalOnBooleanProperty(name = "test.types", matchIfMissing = true)
+    static class Worker implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) throws InterruptedException {
+            child.sleep(Duration.ofDays(1));
+        }
+
+    }
+
+    @ConditionalOnBooleanProperty("test.types")
+    static class Reports {
+
+        @HubScheduled(name = "report", fixedRate = "1h")
+        void report() {
+        }
+
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @EnableScheduling
-    @Import({ Counter.class, Ticker.class })
+    @Import({ Counter.class, Ticker.class, Worker.class, Reports.class })
     static class Application {
 
     }

@@ -1,6 +1,7 @@
 package io.processhub.internal.range;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -22,6 +23,8 @@ import io.processhub.Scope;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.StateStore;
 import io.processhub.internal.transaction.AccountCluster;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -224,7 +227,8 @@ class RangeOwnershipClusterTest {
         try (ClusterTestKit changing = ClusterTestKit.of(Notes.class)
             .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc")
             .start(1)) {
-            List<String> ids = ids("converted");
+            List<String> ids = new ArrayList<>(ids("converted"));
+            List<String> deleted = new ArrayList<>();
             ids.forEach((id) -> changing.hub().entity(Notes.SubscriberApi.class, id).append(1));
             for (String strategy : List.of("bounded-load", "consistent-hashing")) {
                 TestMember next = changing.join("processhub.distribution.strategy=" + strategy);
@@ -235,6 +239,12 @@ class RangeOwnershipClusterTest {
                     .allMatch((key) -> next.runs(key.value())
                             && records.find(key).isEmpty() == strategy.equals("consistent-hashing")));
                 assertThat(ids).allMatch((id) -> next.hub().entity(Notes.SubscriberApi.class, id).length() == 1);
+                StateStore lists = next.bean(StateSettings.class).store().memory();
+                assertThat(deleted)
+                    .noneMatch((id) -> RememberedEntities.read(lists, EntityRanges.of(EntityKeys.of("subscriber", id)))
+                        .contains(EntityKeys.of("subscriber", id)));
+                deleted.add(ids.removeLast());
+                next.hub().deleteEntity(Notes.SubscriberApi.class, deleted.getLast()).join();
             }
         }
     }
