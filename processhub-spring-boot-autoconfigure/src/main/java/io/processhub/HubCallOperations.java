@@ -315,6 +315,7 @@ public interface HubCallOperations {
     /**
      * Cancel an entity's pending {@linkplain HubMessage#named named} message, if it has
      * one. The cancellation is committed like a {@linkplain #send(HubMessage) message}.
+     * An attempt that has begun can still take effect, but is not retried.
      * @param api an interface that the entity implements
      * @param id the ID of the entity
      * @param name the name of the message

@@ -146,6 +146,7 @@ public final class HubMessage {
     /**
      * Name the message. It replaces the receiver's pending message of that name, and can
      * be {@linkplain ProcessHubOperations#cancelMessage(Class, String, String) canceled}.
+     * Neither undoes an attempt that has begun, but that attempt is the last one.
      * @param name the name, at most 512 characters
      * @return the modified copy
      * @throws IllegalArgumentException if the name is blank or too long

@@ -108,7 +108,7 @@ export const retryMessage = (context, { id, method, receiver }) => confirmed(con
   "retry-message", { id }, "The message is pending again.");
 
 export const discardMessage = (context, { id, slot, state, method, receiver, compensation }) => confirmed(context, "Discard", `message ${id}`,
-  `${method} will never be delivered to ${receiver}. ${compensation && state === "PENDING" ? "Its onFailure message is not sent either. " : ""}This cannot be undone.`,
+  `${method} will never be delivered to ${receiver}${state === "PENDING" ? ", unless it is already running" : ""}. ${compensation && state === "PENDING" ? "Its onFailure message is not sent either. " : ""}This cannot be undone.`,
   "discard-message", { id, slot: slot ?? undefined }, "Discarded the message.", { class: "danger" });
 
 /** Offer to retry and discard all dead letters that match a search. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -28,6 +27,8 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 public record MessageOperations(OperatedHub hub) {
 
     private static final String NO_MATCH = "No dead letter matched. Errors that management.endpoint.processhub.show-values hides are not searched; filter those by receiver or method.";
+
+    private static final String MAY_BE_RUNNING = "The message is not attempted again, but an attempt that has begun may still take effect.";
 
     private static final int BATCH = 100;
 
@@ -54,10 +55,10 @@ public record MessageOperations(OperatedHub hub) {
         static Row of(StoredMessage message, SanitizedValues values) {
             StoredMessage.Invocation call = message.call();
             SanitizedJson shown = SanitizedJson.of("args", call.args().getBytes(StandardCharsets.UTF_8), values);
-            return new Row(message.id(), message.isNamed() ? message.slot() : null, message.status(), message.sender(),
-                    call.receiver(), call.method(), shown.status(), shown.text(), message.compensation() != null,
-                    Instant.ofEpochMilli(message.sentAt()), Instant.ofEpochMilli(message.readyAt()), message.attempts(),
-                    shown.error(message.error(), values));
+            return new Row(message.id(), message.isNamed() ? message.originalSlot() : null, message.status(),
+                    message.sender(), call.receiver(), call.method(), shown.status(), shown.text(),
+                    message.compensation() != null, Instant.ofEpochMilli(message.sentAt()),
+                    Instant.ofEpochMilli(message.readyAt()), message.attempts(), shown.error(message.error(), values));
         }
 
     }
@@ -84,14 +85,21 @@ public record MessageOperations(OperatedHub hub) {
                                     ? "it is still pending; the hub retries it automatically"
                                     : "its onFailure message has been sent, and only one of the two may take effect"));
         }
-        commit("retry", message, revival(message));
+        commit("retry", message, (delivery) -> delivery.commit(revival(message)));
         return Map.of("retrying", message.id());
     }
 
-    /** Delete a message in any state, without sending its compensation. */
+    /**
+     * Delete a message in any state, without sending its compensation. An attempt that
+     * has begun may still commit.
+     */
     public Object discard(@Nullable String id, @Nullable String slot) {
         StoredMessage message = require(id, slot);
-        commit("discard", message, List.of(new MessageChange.Consume(message)));
+        if (message.status() == StoredMessage.Status.PENDING) {
+            commit("discard", message, (delivery) -> store().discard(message, delivery.now()));
+            return Map.of("discarded", message.id(), "hint", MAY_BE_RUNNING);
+        }
+        commit("discard", message, (delivery) -> delivery.commit(List.of(new MessageChange.Consume(message))));
         return Map.of("discarded", message.id());
     }
 
@@ -165,18 +173,21 @@ public record MessageOperations(OperatedHub hub) {
         if (id == null) {
             throw Query.invalid("id", "not set", "the ID of a message", "");
         }
-        String location = (slot != null) ? slot : id;
+        List<String> slots = (slot != null) ? List.of(slot, slot + StoredMessage.RUNNING) : List.of(id);
         // The slot of a named message may hold its replacement by now.
-        return guarded(() -> Optional.ofNullable(store().find(location))).filter((message) -> message.id().equals(id))
+        return guarded(() -> slots.stream()
+            .flatMap((location) -> Stream.ofNullable(store().find(location)))
+            .filter((message) -> message.id().equals(id))
+            .findFirst())
             .orElseThrow(() -> new RejectedRequestException(RejectedRequestException.NOT_FOUND, "message '" + id
                     + "': not found. It may have been delivered, replaced or discarded. A pending named message also needs its 'slot'."));
     }
 
-    private void commit(String action, StoredMessage message, List<MessageChange> changes) {
+    private void commit(String action, StoredMessage message, Predicate<MessageDelivery> change) {
         this.hub.localHub()
             .logRequest(action + " message " + message.id() + " (" + message.call().method() + " of "
                     + message.receiver() + ")");
-        if (!guarded(() -> this.hub.localHub().messages().commit(changes))) {
+        if (!guarded(() -> change.test(this.hub.localHub().messages()))) {
             throw new RejectedRequestException(RejectedRequestException.CONFLICT,
                     "message '" + message.id() + "': was delivered or changed during this request");
         }

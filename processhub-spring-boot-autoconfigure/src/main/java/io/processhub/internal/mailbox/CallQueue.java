@@ -63,6 +63,14 @@ final class CallQueue {
         return rejection;
     }
 
+    /** Add a call ahead of all others, whatever the limits. */
+    void addFirst(MailboxWork call) {
+        long size = call.size();
+        count(size);
+        this.entries = isEmpty() ? new ArrayDeque<>(2) : this.entries;
+        this.entries.addFirst(new Entry(call, size));
+    }
+
     /**
      * Count the given number of bytes against the queue size limits.
      * @return the reason for rejecting the call, or {@code null} if the bytes fit

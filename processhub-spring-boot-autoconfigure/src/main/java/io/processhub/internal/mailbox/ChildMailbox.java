@@ -109,6 +109,19 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     }
 
     /**
+     * Give a message the place of the running one, which will not be executed.
+     * @return {@code false} if the incarnation is stopping or has ended
+     */
+    public synchronized boolean offerFirst(MessageAttempt attempt) {
+        if (!this.closed) {
+            this.waiting.addFirst(attempt);
+            monitor();
+            startQueuedCalls();
+        }
+        return !this.closed;
+    }
+
+    /**
      * Start or queue a call.
      * @return the reason for rejecting the call, or {@code null} if it was accepted
      */

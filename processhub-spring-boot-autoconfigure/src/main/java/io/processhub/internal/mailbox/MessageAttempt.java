@@ -14,7 +14,9 @@ import io.processhub.internal.type.DeclaredExceptions;
 /**
  * One attempt to execute a stored message.
  *
- * @param pending checks that no earlier call has canceled or replaced the message
+ * @param message the row that the attempt consumes
+ * @param pending prepares that row directly before the method begins, and returns
+ * {@code false} if the message must not be executed
  */
 public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,
         MessageOutbox outbox, BooleanSupplier pending, CompletableFuture<Outcome> outcome) implements Invocation {

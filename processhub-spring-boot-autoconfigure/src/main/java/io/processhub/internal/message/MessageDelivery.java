@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -74,6 +75,12 @@ public final class MessageDelivery implements MessageOutbox {
 
     /** How long a message keeps a permit while its receiver is stuck in other work. */
     private static final Duration MAX_STALL = Duration.ofMillis(500);
+
+    /**
+     * How long after it was read a message without a name begins without another query.
+     * Only an operator can withdraw it.
+     */
+    private static final Duration MAX_UNCHECKED = Duration.ofSeconds(1);
 
     private static final Duration MAX_TYPE_DELAY = Duration.ofMinutes(1);
 
@@ -238,6 +245,7 @@ public final class MessageDelivery implements MessageOutbox {
                 if (limit != null) {
                     limit.add(receiver);
                 }
+                long readAt = now();
                 // The next holder of a leaving member's receiver finds its messages.
                 List<StoredMessage> page = (limit != null || this.leaving.getAsBoolean()) ? List.of()
                         : read(receiver, SMALL_PAGE);
@@ -246,13 +254,13 @@ public final class MessageDelivery implements MessageOutbox {
                 }
                 ChildMailbox mailbox = this.receivers.open(receiver);
                 if (mailbox != null) {
-                    return process(page, (message) -> execute(mailbox, message, turn), turn);
+                    return process(page, readAt, (message, time) -> execute(mailbox, message, turn, time), turn);
                 }
             }
             turn.release();
             String cause = this.receivers.wake(receiver);
-            return cause != null
-                    && process(read(receiver, SMALL_PAGE), (_) -> new Outcome(Verdict.NO_RECEIVER, cause), turn);
+            return cause != null && process(read(receiver, SMALL_PAGE), now(),
+                    (message, _) -> new Attempted(message, new Outcome(Verdict.NO_RECEIVER, cause)), turn);
         }
         catch (RuntimeException | Error ex) {
             report(receiver, ex);
@@ -283,10 +291,12 @@ public final class MessageDelivery implements MessageOutbox {
         return DeliveryRules.order(requireDatabase().messages().next(receiver, now(), limit), limit);
     }
 
-    private boolean process(List<StoredMessage> first, Function<StoredMessage, Outcome> attempt, Turn turn) {
+    private boolean process(List<StoredMessage> first, long firstReadAt,
+            BiFunction<StoredMessage, Long, Attempted> attempt, Turn turn) {
         long end = System.nanoTime() + TURN;
         List<StoredMessage> page = first;
         int limit = SMALL_PAGE;
+        long readAt = firstReadAt;
         Outcome outcome = null;
         int attempted = 0;
         while (true) {
@@ -299,14 +309,19 @@ public final class MessageDelivery implements MessageOutbox {
                 if (attempted++ > 0 && (System.nanoTime() - end > TURN || !turn.mayContinue())) {
                     return true;
                 }
-                outcome = (outcome != null && outcome.verdict() == Verdict.NO_RECEIVER) ? outcome
-                        : attempt.apply(message);
+                Attempted result = (outcome != null && outcome.verdict() == Verdict.NO_RECEIVER)
+                        ? new Attempted(message, outcome) : attempt.apply(message, readAt);
+                outcome = result.outcome();
                 if (outcome.verdict() == Verdict.INTERRUPTED) {
                     remind(message.receiver(), now());
                     return false;
                 }
-                if (!settle(message, outcome)) {
+                if (!settle(result.message(), outcome)) {
                     blocked.add(message.sender());
+                }
+                if (!result.message().id().equals(message.id())) {
+                    // The substitute may also be on this page.
+                    return true;
                 }
             }
             if (page.size() < limit) {
@@ -320,43 +335,27 @@ public final class MessageDelivery implements MessageOutbox {
             boolean fast = (TURN - left) / attempted * LARGE_PAGE < TURN;
             limit = page.stream().anyMatch((message) -> message.size() > LARGE_MESSAGE) ? SMALL_PAGE
                     : fast ? LARGE_PAGE : MEDIUM_PAGE;
+            readAt = now();
             page = read(page.getFirst().receiver(), limit);
         }
     }
 
-    private Outcome execute(ChildMailbox mailbox, StoredMessage message, Turn turn) {
-        MessageAttempt attempt = MessageAttempt.of(message, this.json, MessageEncoder.contextOf(message), this, () -> {
-            boolean pending = !message.isNamed() || isStored(message);
-            if (pending) {
-                turn.started();
-            }
-            return pending;
-        });
-        if (!mailbox.offer(List.of(attempt))) {
-            return new Outcome(Verdict.INTERRUPTED, "");
-        }
-        while (turn.isPermitted() && !attempt.outcome().isDone()) {
-            int started = mailbox.startedCalls();
-            attempt.outcome()
-                .thenApply((_) -> true)
-                .completeOnTimeout(false, MAX_STALL.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
-            if (mailbox.startedCalls() == started) {
-                mailbox.withdraw(attempt);
-                break;
-            }
-        }
-        return attempt.outcome().join();
+    private Attempted execute(ChildMailbox mailbox, StoredMessage message, Turn turn, long readAt) {
+        QueuedMessage queued = new QueuedMessage(mailbox, message, turn, readAt);
+        return mailbox.offer(List.of(queued.attempt)) ? queued.await()
+                : new Attempted(message, new Outcome(Verdict.INTERRUPTED, ""));
     }
 
-    private boolean isStored(StoredMessage message) {
-        try {
-            return requireDatabase().messages().exists(message);
+    /**
+     * Return whether a message has not been replaced, canceled or discarded. Otherwise
+     * delete its running copy, which is still in the inbox.
+     */
+    private boolean isWanted(StoredMessage message) {
+        boolean wanted = requireDatabase().messages().exists(message);
+        if (!wanted && message.isRunningCopy()) {
+            commit(List.of(new MessageChange.Consume(message)));
         }
-        catch (RuntimeException ex) {
-            report(message.receiver(), ex);
-            return false;
-        }
+        return wanted;
     }
 
     /**
@@ -382,7 +381,7 @@ public final class MessageDelivery implements MessageOutbox {
             return retry(message, retries.delay(attempts), attempts, outcome);
         }
         boolean abandoned = outcome.verdict() == Verdict.ABANDONED;
-        if (abandoned || commit(DeliveryRules.bury(message, outcome.cause(), now()))) {
+        if (abandoned || isWanted(message) && commit(DeliveryRules.bury(message, outcome.cause(), now()))) {
             boolean compensated = !abandoned && message.compensation() != null;
             count(compensated ? Event.COMPENSATED : Event.DEAD).increment();
             if (!compensated) {
@@ -412,6 +411,88 @@ public final class MessageDelivery implements MessageOutbox {
         if (this.failures.isFirst(receiver, this.receivers.types().apply(receiver), event, exceptions, cause)) {
             log.warn(format, receiver, cause);
         }
+    }
+
+    /** The row of a message after an attempt, and how that has ended. */
+    private record Attempted(StoredMessage message, Outcome outcome) {
+    }
+
+    /** A message in its receiver's mailbox. */
+    private final class QueuedMessage {
+
+        private final ChildMailbox mailbox;
+
+        private final StoredMessage message;
+
+        private final Turn turn;
+
+        private final long readAt;
+
+        private final MessageAttempt attempt;
+
+        private volatile boolean begun;
+
+        private volatile @Nullable QueuedMessage substitute;
+
+        QueuedMessage(ChildMailbox mailbox, StoredMessage message, Turn turn, long readAt) {
+            this.mailbox = mailbox;
+            this.message = message;
+            this.turn = turn;
+            this.readAt = readAt;
+            this.attempt = MessageAttempt.of(message.runningCopy(), MessageDelivery.this.json,
+                    MessageEncoder.contextOf(message), MessageDelivery.this, this::begin);
+        }
+
+        /** Called on the receiver's thread, after the commits of earlier calls. */
+        private boolean begin() {
+            try {
+                this.begun = this.message.needsRunningCopy() ? requireDatabase().messages().start(this.message)
+                        : !this.message.isNamed() && now() - this.readAt < MAX_UNCHECKED.toMillis()
+                                || isWanted(this.message);
+                if (this.begun) {
+                    this.turn.started();
+                }
+                else {
+                    passOnPlace();
+                }
+            }
+            catch (RuntimeException ex) {
+                report(this.message.receiver(), ex);
+            }
+            return this.begun;
+        }
+
+        /**
+         * At the end of a busy mailbox, each replacement could be replaced before it
+         * begins.
+         */
+        private void passOnPlace() {
+            long time = now();
+            read(this.message.receiver(), SMALL_PAGE).stream()
+                .findFirst()
+                .filter((next) -> !next.id().equals(this.message.id()))
+                .map((next) -> new QueuedMessage(this.mailbox, next, this.turn, time))
+                .ifPresent((next) -> this.substitute = this.mailbox.offerFirst(next.attempt) ? next : null);
+        }
+
+        Attempted await() {
+            CompletableFuture<Outcome> outcome = this.attempt.outcome();
+            while (this.turn.isPermitted() && !outcome.isDone()) {
+                int started = this.mailbox.startedCalls();
+                outcome.thenApply((_) -> true)
+                    .completeOnTimeout(false, MAX_STALL.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+                if (this.mailbox.startedCalls() == started) {
+                    this.mailbox.withdraw(this.attempt);
+                    break;
+                }
+            }
+            Outcome result = outcome.join();
+            QueuedMessage next = this.substitute;
+            return (next != null) ? next.await()
+                    : new Attempted(this.begun ? this.attempt.message() : this.message, result);
+        }
+
     }
 
 }

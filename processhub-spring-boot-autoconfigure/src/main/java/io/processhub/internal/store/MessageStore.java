@@ -19,10 +19,24 @@ public interface MessageStore {
     @Nullable StoredMessage find(String slot);
 
     /**
-     * Return whether a message has been neither removed nor replaced. Concurrent calls
-     * share a query.
+     * Return whether a message is pending, and has not been replaced, canceled or
+     * discarded. Concurrent calls share a query.
      */
     boolean exists(StoredMessage message);
+
+    /**
+     * Exchange a named message for its {@linkplain StoredMessage#runningCopy() running
+     * copy}. Concurrent calls share a transaction.
+     * @return {@code false} if the message no longer {@linkplain #exists exists}, or an
+     * open transaction is replacing or canceling it
+     */
+    boolean start(StoredMessage message);
+
+    /**
+     * Remove a pending message from its inbox, and return whether it was there. An
+     * attempt that has begun can still consume it.
+     */
+    boolean discard(StoredMessage message, long now);
 
     /**
      * Return a receiver's next due messages: up to the limit without a delay, in the
@@ -35,7 +49,10 @@ public interface MessageStore {
     /** Count a receiver's due messages, up to a limit. */
     int countDue(ChildKey receiver, long now, int limit);
 
-    /** Record a failed attempt, unless the message has been removed. */
+    /**
+     * Record a failed attempt, unless the message no longer {@linkplain #exists exists}.
+     * A running copy returns to its original slot if that is not locked.
+     */
     void retryAt(StoredMessage message, long time, int attempts, String error);
 
     /**

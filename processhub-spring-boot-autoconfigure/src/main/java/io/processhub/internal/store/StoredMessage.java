@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message as it is stored. Times are in milliseconds since 1970.
  *
- * @param slot identifies the row: the ID, or a hash of the receiver and the name
+ * @param slot identifies the row: the ID, or a hash of the receiver and the name, which
+ * has a suffix in the {@link #runningCopy() running copy}
  * @param sender the sending child, or a unique text for a thread outside a child; the
  * messages of one sender keep their order
  * @param compensation the {@link Invocation} to send if this message fails, as JSON
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,
         String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error) {
+
+    /** The suffix of a running copy's slot. */
+    public static final String RUNNING = "+run";
 
     /** A method of a child, and its arguments as a JSON array. */
     public record Invocation(String receiver, String method, String args) {
@@ -48,6 +52,29 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
 
     public boolean isNamed() {
         return !this.slot.equals(this.id);
+    }
+
+    /** Return whether a sender could overwrite or delete this row during an attempt. */
+    public boolean needsRunningCopy() {
+        return isNamed() && !isRunningCopy();
+    }
+
+    public boolean isRunningCopy() {
+        return this.slot.endsWith(RUNNING);
+    }
+
+    /**
+     * Return the row that an attempt consumes. For a named message, it is in a slot to
+     * which no sender writes.
+     */
+    public StoredMessage runningCopy() {
+        return !needsRunningCopy() ? this : new StoredMessage(this.slot + RUNNING, this.id, this.sender, this.call,
+                this.compensation, this.context, this.sentAt, this.dueAt, this.status, this.attempts, this.error);
+    }
+
+    /** Return the slot to which this message was sent. */
+    public String originalSlot() {
+        return isRunningCopy() ? this.slot.substring(0, this.slot.length() - RUNNING.length()) : this.slot;
     }
 
     public int size() {

@@ -41,13 +41,18 @@ class EntitySimulationTest {
             "took effect twice", Mutant.NEXT_ALARM_CLEARED, "has not fired", Mutant.ALARM_NOT_INDEXED, "has not fired",
             Mutant.BUILDS_ON_LOST_COMMIT, "state and SQL disagree");
 
-    private static final Map<Mutant, String> TRANSACTION_SYMPTOMS = Map.of(Mutant.FAILED_CALL_COMMITS,
-            "rolled-back change", Mutant.ROLLBACK_KEEPS_STATE, "rolled-back change", Mutant.SAVEPOINT_IGNORED,
-            "rolled-back change", Mutant.INNER_COMMITS_OUTER, "state and SQL disagree", Mutant.KEY_NOT_COMMITTED,
-            "took effect twice", Mutant.MESSAGE_NOT_CONSUMED, "took effect twice", Mutant.COMMIT_NOT_ADOPTED,
-            "state and SQL disagree", Mutant.PIPELINE_NOT_WRITTEN, "a reply contradicts",
-            Mutant.CONSUMED_BEFORE_COMPLETION, "messages of request", Mutant.COMMITTED_PART_REPEATED,
-            "took effect twice");
+    private static final Map<Mutant, String> TRANSACTION_SYMPTOMS = Map.ofEntries(
+            Map.entry(Mutant.FAILED_CALL_COMMITS, "rolled-back change"),
+            Map.entry(Mutant.ROLLBACK_KEEPS_STATE, "rolled-back change"),
+            Map.entry(Mutant.SAVEPOINT_IGNORED, "rolled-back change"),
+            Map.entry(Mutant.INNER_COMMITS_OUTER, "state and SQL disagree"),
+            Map.entry(Mutant.KEY_NOT_COMMITTED, "took effect twice"),
+            Map.entry(Mutant.MESSAGE_NOT_CONSUMED, "took effect twice"),
+            Map.entry(Mutant.COMMIT_NOT_ADOPTED, "state and SQL disagree"),
+            Map.entry(Mutant.PIPELINE_NOT_WRITTEN, "a reply contradicts"),
+            Map.entry(Mutant.CONSUMED_BEFORE_COMPLETION, "messages of request"),
+            Map.entry(Mutant.COMMITTED_PART_REPEATED, "took effect twice"),
+            Map.entry(Mutant.NAMED_ROW_CONSUMED, "made finished work fail"));
 
     @Test
     void stateSqlKeysAndMessagesCommitTogether() {

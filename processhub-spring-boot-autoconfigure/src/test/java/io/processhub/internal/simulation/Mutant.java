@@ -228,6 +228,9 @@ enum Mutant {
     /** Commit: the idempotency key is left out. */
     KEY_NOT_COMMITTED(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "keyToStore"),
 
+    /** Commit: an attempt needs the row that a replacement overwrites. */
+    NAMED_ROW_CONSUMED(RunKind.TRANSACTIONS, "StoredMessage", Change.NO, "needsRunningCopy"),
+
     /** Commit: the delivered message stays in the table. */
     MESSAGE_NOT_CONSUMED(RunKind.TRANSACTIONS, "CallTransaction", Change.NO, "messageToConsume"),
 

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -48,11 +49,14 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code m7}, whose compensation is {@code c7}. An entry with a {@code +} also has an SQL
  * row, and {@code x} is only ever added by work that is rolled back. An entry that begins
  * with {@code p} is a part that a call commits before it completes, and {@code a7} is the
- * work of an alarm.
+ * work of an alarm. {@code n7} is a named message, which its sender replaces or cancels
+ * at any time.
  */
 final class TransactionRun {
 
     private static final ChildKey KEY = EntityKeys.of("wallet", "w");
+
+    private static final String NAME = "name";
 
     private static final int REQUESTS = 40;
 
@@ -73,6 +77,12 @@ final class TransactionRun {
      * them.
      */
     private final List<StoredMessage> read = new ArrayList<>();
+
+    /** The ID of the latest message of each name, unless that has been canceled. */
+    private final Map<String, String> names = new HashMap<>();
+
+    /** The rows that the sender of the named messages has overwritten or deleted. */
+    private final Set<StoredMessage> withdrawn = new HashSet<>();
 
     private final Set<Instant> alarms = new HashSet<>();
 
@@ -118,7 +128,8 @@ final class TransactionRun {
      */
     private Runnable backUp() {
         StoredState state = this.row;
-        List<Runnable> tables = List.of(backUp(this.keys), backUp(this.messages), backUp(this.replies));
+        List<Runnable> tables = List.of(backUp(this.keys), backUp(this.messages), backUp(this.replies),
+                backUp(this.names));
         Set<Instant> set = Set.copyOf(this.alarms);
         int sql = this.sqlRows.size();
         return () -> {
@@ -153,11 +164,12 @@ final class TransactionRun {
         if (this.instances.size() > 3) {
             this.instances.removeFirst();
         }
+        maybeWithdraw(0.03);
         Instance instance = this.instances.get(any(this.instances.size()));
         switch (any(6)) {
             case 3 -> instance.wake();
             case 0 -> instance.flush();
-            case 1 -> pending().stream().findFirst().ifPresent(this.read::add);
+            case 1 -> pending().stream().skip(any(2)).findFirst().ifPresent(this.read::add);
             case 2 -> {
                 if (!this.read.isEmpty() && instance.flush()) {
                     instance.deliver(this.read.removeLast());
@@ -165,6 +177,37 @@ final class TransactionRun {
             }
             default -> instance.request(any(REQUESTS));
         }
+    }
+
+    private void maybeWithdraw(double probability) {
+        if (this.replies.size() == REQUESTS || !this.scheduler.chance(probability)) {
+            return;
+        }
+        this.names.remove(NAME);
+        Optional.ofNullable(this.messages.remove(NAME)).ifPresent(this.withdrawn::add);
+        if (any(4) > 0) {
+            String id = "n" + this.sequence++;
+            this.names.put(NAME, id);
+            this.messages.put(NAME, new StoredMessage(NAME, id, "", new StoredMessage.Invocation(KEY.value(), "", id),
+                    null, "{}", 0, 0, StoredMessage.Status.PENDING, 0, null));
+        }
+    }
+
+    /**
+     * Prepare an attempt as {@code MessageDelivery} does, and return whether it may
+     * begin.
+     */
+    private boolean begin(StoredMessage message) {
+        if (!message.isNamed()) {
+            return true;
+        }
+        if (!this.messages.remove(message.slot(), message) || !this.names.containsValue(message.id())) {
+            return false;
+        }
+        this.withdrawn.remove(message);
+        this.messages.put(message.runningCopy().slot(), message.runningCopy());
+        maybeWithdraw(0.3);
+        return true;
     }
 
     private static String text(byte @Nullable [] bytes) {
@@ -180,6 +223,9 @@ final class TransactionRun {
     }
 
     private boolean apply(List<MessageChange> changes) {
+        assertThat(changes).as("a sender has made finished work fail")
+            .noneMatch((change) -> change instanceof MessageChange.Consume(StoredMessage message)
+                    && this.withdrawn.contains(message));
         if (changes.stream()
             .anyMatch((change) -> change instanceof MessageChange.Consume(StoredMessage message)
                     && !pending().contains(message))) {
@@ -212,6 +258,7 @@ final class TransactionRun {
             effects.add("a" + alarm.toEpochMilli());
         }
         assertThat(this.alarms).as("an alarm was lost").allMatch((time) -> effects.contains("a" + time.toEpochMilli()));
+        assertThat(this.names.values()).as("the latest replacement was lost").allMatch(effects::contains);
         assertThat(effects).as("a call took effect twice").doesNotHaveDuplicates();
         assertThat(entries.stream().filter((entry) -> entry.endsWith("+")).toList()).as("state and SQL disagree")
             .isEqualTo(this.sqlRows.stream().filter((sql) -> sql.endsWith("+")).toList());
@@ -336,7 +383,8 @@ final class TransactionRun {
         }
 
         void deliver(StoredMessage message) {
-            if (execute(new Trigger.Delivery(message), message.call().args()).equals("refused")
+            if (begin(message)
+                    && execute(new Trigger.Delivery(message.runningCopy()), message.call().args()).equals("refused")
                     && message.compensation() != null) {
                 apply(DeliveryRules.bury(message, "refused", 0));
                 audit();

@@ -3,11 +3,14 @@ package io.processhub.internal.transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -16,7 +19,11 @@ import java.util.stream.Stream;
 
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.actuate.MessageOperations;
+import io.processhub.internal.actuate.OperatedHub;
+import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
@@ -26,6 +33,7 @@ import io.processhub.internal.transaction.Accounts.Refused;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.transaction.TransactionStatus;
@@ -205,6 +213,174 @@ abstract class MessageContract {
         this.receiver.assertState(1L, 2L, 3L, 4L);
     }
 
+    /** Send a named message that runs until the returned future is completed. */
+    private CompletableFuture<Boolean> startRunning(Handle to, boolean transactional, Accounts.Script rest) {
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        String script = script((a) -> {
+            begun.complete(true);
+            gate.join();
+            rest.run(a);
+        });
+        this.hub.send(HubMessage.toChild(Accounts.Account.class, to.id(), (account) -> {
+            var _ = transactional ? account.transactional(script) : account.plain(script);
+        }).named("n").onFailure(this.sender.message((a) -> a.add(-1))));
+        await().until(begun::isDone);
+        return gate;
+    }
+
+    private void discard(Handle to) {
+        MessageOperations operations = new MessageOperations(OperatedHub.of(this.cluster.bean(HubParts.class), null));
+        this.cluster.jdbc()
+            .queryForList("select id, slot from PROCESSHUB_MESSAGE where receiver = ? and status = 'PENDING'", to.id())
+            .forEach((row) -> operations.discard((String) row.get("id"), (String) row.get("slot")));
+    }
+
+    private void withdraw(String how, Handle to) {
+        switch (how) {
+            case "replace" ->
+                Stream.of(-2L, 2L).forEach((amount) -> this.hub.send(to.message((a) -> a.insert(amount)).named("n")));
+            case "cancel" -> this.hub.cancelMessage(to.id(), "n");
+            default -> discard(to);
+        }
+    }
+
+    private long epoch(Handle child) throws Refused {
+        AtomicLong epoch = new AtomicLong();
+        child.call().plain(script((a) -> epoch.set(a.child().epoch())));
+        return epoch.get();
+    }
+
+    /** Wait for a message that follows all that this thread has sent. */
+    private void awaitEarlierMessages(Handle to) {
+        CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+        this.hub.send(to.message((_) -> delivered.complete(true)));
+        await().until(delivered::isDone);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "durable, false", "durable, true", "stateless, false", "stateless, true" })
+    void runningMessageCommitsAlthoughItIsWithdrawn(String type, boolean transactional) throws Refused {
+        for (String how : List.of("replace", "cancel", "discard")) {
+            Handle to = this.cluster.create(type);
+            long epoch = epoch(to);
+            Handle witness = this.cluster.create("durable");
+            CompletableFuture<Boolean> gate = startRunning(to, transactional, (a) -> {
+                a.insert(1);
+                a.hub().send(witness.message((w) -> w.add(1)));
+            });
+            withdraw(how, to);
+            gate.complete(true);
+            awaitEarlierMessages(to);
+            assertThat(epoch(to)).as("epoch after %s", how).isEqualTo(epoch);
+            assertThat(to.rows()).isEqualTo(how.equals("replace") ? List.of(1L, 2L) : List.of(1L));
+            witness.awaitState(1L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "replace", "cancel", "discard" })
+    void withdrawnMessageIsNeitherRetriedNorCompensated(String how) throws Refused {
+        for (String phase : List.of("failing", "refusing", "interrupted", "between retries")) {
+            Handle to = this.cluster.create("durable");
+            AtomicInteger attempts = new AtomicInteger();
+            CompletableFuture<Boolean> gate = startRunning(to, false, (a) -> {
+                attempts.incrementAndGet();
+                switch (phase) {
+                    case "refusing" -> throw new Refused();
+                    case "interrupted" ->
+                        a.jdbc().update("update PROCESSHUB_ENTITY set epoch = epoch + 1 where child_key = ?", to.id());
+                    default -> throw new IllegalStateException("broken");
+                }
+            });
+            if (phase.equals("between retries")) {
+                gate.complete(true);
+                await().until(() -> !this.cluster.jdbc()
+                    .queryForList("select 1 from PROCESSHUB_MESSAGE where receiver = ? and attempts = 1", to.id())
+                    .isEmpty());
+            }
+            withdraw(how, to);
+            gate.complete(true);
+            // The clock stands still, so a retry that is left would hold back this
+            // thread.
+            awaitEarlierMessages(to);
+            assertThat(attempts).as(phase).hasValue(1);
+            assertThat(to.rows()).as(phase).isEqualTo(how.equals("replace") ? List.of(2L) : List.of());
+            assertThat(stored(to)).as(phase).doesNotContain("DEAD", "COMPENSATED");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void openTransactionOfASenderDoesNotHoldUpARunningMessage(boolean fails) throws Refused {
+        long epoch = epoch(this.receiver);
+        AtomicInteger attempts = new AtomicInteger();
+        CompletableFuture<Boolean> gate = startRunning(this.receiver, false, (a) -> {
+            assertThat(attempts.incrementAndGet() == 1 && fails).isFalse();
+            a.add(1);
+        });
+        inTransaction((status) -> {
+            status.setRollbackOnly();
+            this.hub.send(deposit(-1).named("n"));
+            gate.complete(true);
+            this.cluster.advanceUntil(() -> this.receiver.call().amounts().contains(1L));
+        });
+        awaitEarlierMessages(this.receiver);
+        assertThat(epoch(this.receiver)).isEqualTo(epoch);
+        this.receiver.assertState(1L);
+    }
+
+    private void callReceiver(Accounts.Script script) {
+        Thread.startVirtualThread(new FutureTask<>(() -> this.receiver.call().plain(script(script))));
+    }
+
+    private void enqueue(Runnable work) {
+        ExecutionMonitor monitor = this.cluster.kit().awaitRunning(this.receiver.id()).bean(LocalHub.class).monitor();
+        long before = monitor.queuedBytes().get();
+        work.run();
+        await().until(() -> monitor.queuedBytes().get() > before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "replace, true", "cancel, true", "discard, true", "discard, false" })
+    void queuedMessageIsWithdrawnAndAReplacementKeepsItsPlace(String how, boolean named) throws Refused {
+        long epoch = epoch(this.receiver);
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> first = new CompletableFuture<>();
+        callReceiver((_) -> {
+            begun.complete(true);
+            first.join();
+        });
+        await().until(begun::isDone);
+        HubMessage message = this.receiver.message((a) -> a.insert(-1));
+        // Another member would queue a notification instead of the message.
+        ProcessHubTemplate holder = this.cluster.kit().awaitRunning(this.receiver.id()).hub();
+        enqueue(() -> holder.send(named ? message.named("n") : message));
+        CompletableFuture<List<Long>> behind = new CompletableFuture<>();
+        enqueue(() -> callReceiver((_) -> behind.complete(this.receiver.rows())));
+        withdraw(how, this.receiver);
+        this.cluster.clock().advance(Duration.ofSeconds(1));
+        first.complete(true);
+        assertThat(await().until(() -> behind.getNow(null), Objects::nonNull))
+            .isEqualTo(how.equals("replace") ? List.of(2L) : List.of());
+        awaitEarlierMessages(this.receiver);
+        assertThat(epoch(this.receiver)).isEqualTo(epoch);
+    }
+
+    @Test
+    void messageThatIsReplacedAfterAPartialCommitCompletes() {
+        CompletableFuture<Boolean> gate = startRunning(this.receiver, false, (a) -> {
+            this.sender.call().plain(script((s) -> s.hub().send(deposit(-1).named("n"))));
+            a.transaction(Propagation.REQUIRED, (_) -> a.add(1));
+            this.sender.call().plain(script((s) -> s.hub().send(deposit(-2).named("n"))));
+            a.add(2);
+            a.hub().send(deposit(3).named("n"));
+        });
+        gate.complete(true);
+        this.receiver.awaitState(1L, 2L, 3L);
+        await().until(() -> stored(this.receiver).isEmpty());
+    }
+
     @Test
     void deletionRemovesAnEntitysOwnTimers() throws Refused {
         this.receiver.call().plain(script((a) -> a.hub().send(deposit(-1).after(Duration.ofSeconds(5)))));
@@ -302,7 +478,8 @@ abstract class MessageContract {
             if (attempt == 1) {
                 a.jdbc()
                     .update(replaced ? "update PROCESSHUB_ENTITY set epoch = epoch + 1 where child_key = ?"
-                            : "update PROCESSHUB_MESSAGE set id = 'another' where receiver = ?", this.sender.id());
+                            : "update PROCESSHUB_MESSAGE set id = 'another', slot = 'another' where receiver = ?",
+                            this.sender.id());
             }
         }));
         this.receiver.awaitState(2L);

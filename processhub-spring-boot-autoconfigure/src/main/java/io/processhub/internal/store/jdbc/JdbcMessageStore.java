@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,12 +41,21 @@ import org.jspecify.annotations.Nullable;
  * do not depend on statistics. {@code inbox} is the receiver of a pending message,
  * {@code retry_inbox} that of a message awaiting a retry, and {@code queue} is the hub
  * and the status. No query uses the columns {@code poll_queue} and {@code poll_at}.
+ * <p>
+ * Two kinds of rows are in no inbox and have queues of their own, until they are purged.
+ * A {@code STARTED} row holds the name of a running copy, and shows that no sender has
+ * replaced or canceled the message. A discarded row keeps the status {@code PENDING}, so
+ * that a running attempt can commit.
  */
 final class JdbcMessageStore implements MessageStore {
 
     private static final List<String> COLUMNS = List.of("slot", "id", "sender", "receiver", "method", "args",
             "compensation", "context", "sent_at", "due_at", "status", "attempts", "last_error", "hub_id", "queue",
             "ready_at", "inbox", "poll_at", "retry_inbox", "retry_at");
+
+    private static final List<String> COLUMNS_AND_SEQUENCE = Stream.concat(COLUMNS.stream(), Stream.of("seq")).toList();
+
+    private static final String STARTED = "STARTED";
 
     private static final int PURGE_SIZE = 1000;
 
@@ -76,13 +86,35 @@ final class JdbcMessageStore implements MessageStore {
 
     private final Map<Status, String> queues = new EnumMap<>(Status.class);
 
+    private final String startedQueue;
+
+    private final String discardedQueue;
+
     private final Map<Integer, SharedRequests<InboxRead, Map<String, List<StoredMessage>>>> inboxReads = new ConcurrentHashMap<>();
 
-    private final SharedRequests<String, Set<String>> idReads = new SharedRequests<>(this::readIds);
+    private final SharedRequests<StoredMessage, Set<RowState>> rowReads = new SharedRequests<>(this::readRows);
+
+    private final SharedRequests<StoredMessage, Set<String>> starts = new SharedRequests<>(this::startAll);
 
     private final SnapshotHorizon horizon;
 
     private record InboxRead(String inbox, long now) {
+    }
+
+    private record RowState(String slot, String id, String status) {
+
+        static RowState pending(StoredMessage message) {
+            return new RowState(message.slot(), message.id(), Status.PENDING.name());
+        }
+
+        static RowState started(StoredMessage copy) {
+            return new RowState(copy.originalSlot(), copy.id(), STARTED);
+        }
+
+        static RowState read(ResultSet row) throws SQLException {
+            return new RowState(row.getString("slot"), row.getString("id"), row.getString("status"));
+        }
+
     }
 
     JdbcMessageStore(SqlExecutor executor, String table, String hubId) {
@@ -92,6 +124,8 @@ final class JdbcMessageStore implements MessageStore {
         this.horizon = new SnapshotHorizon(table);
         this.select = "select seq, " + String.join(", ", COLUMNS.subList(0, COLUMNS.indexOf("hub_id")))
                 + ", ready_at from " + table;
+        this.startedQueue = TextDigest.hex(hubId, STARTED);
+        this.discardedQueue = TextDigest.hex(hubId, "DISCARDED");
         for (Status status : Status.values()) {
             this.queues.put(status, TextDigest.hex(hubId, status.name()));
         }
@@ -262,14 +296,54 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     /**
-     * Delete some compensated messages from before a time, and return whether more may
-     * remain.
+     * Delete some compensated and discarded messages from before a time, and some names
+     * whose running copy no longer exists. Return whether more may remain.
      */
     boolean purge(SqlSession session, long before) throws SQLException {
-        List<String> slots = session
-            .query(new Sql("select slot from " + this.table + " where queue = ? and ready_at < ? limit " + PURGE_SIZE,
-                    queue(Status.COMPENSATED), before), (row) -> row.getString(1));
-        return !slots.isEmpty() && session.update(delete(session, slots)) == PURGE_SIZE;
+        String expired = "queue = ? and ready_at < ?";
+        boolean more = false;
+        for (Sql condition : List
+            .of(new Sql(expired, queue(Status.COMPENSATED), before), new Sql(expired, this.discardedQueue, before),
+                    new Sql("queue = ? and (select id from " + this.table
+                            + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING + "')) is null",
+                            this.startedQueue))) {
+            more |= purge(session,
+                    query(session, new Sql("select slot, id, status from " + this.table + " m where ").add(condition)
+                        .add(" limit " + PURGE_SIZE), RowState::read)) == PURGE_SIZE;
+        }
+        return more;
+    }
+
+    private int purge(SqlSession session, List<RowState> rows) throws SQLException {
+        if (rows.isEmpty()) {
+            return 0;
+        }
+        session.begin();
+        List<String> slots = lock(session, rows, "").keySet().stream().map(RowState::slot).toList();
+        for (List<String> part : session.split(slots, (_) -> 0)) {
+            session.update(delete(session, part));
+        }
+        session.commit();
+        return slots.size();
+    }
+
+    /**
+     * Lock the rows that are unchanged and meet a condition, and return their sequence
+     * numbers. Locked rows are skipped, because a sender's transaction may last long.
+     */
+    private Map<RowState, Long> lock(SqlSession session, List<RowState> rows, String condition) throws SQLException {
+        Map<RowState, Long> locked = new HashMap<>();
+        for (List<RowState> part : session.split(rows, (_) -> 0)) {
+            session
+                .query(new Sql(
+                        "select slot, id, status, seq from " + session.dialect().byPrimaryKey(this.table) + " where ")
+                    .in("slot", part.stream().map(RowState::slot).toList())
+                    .add(condition + " for update skip locked"),
+                        (row) -> Map.entry(RowState.read(row), row.getLong("seq")))
+                .forEach((row) -> locked.put(row.getKey(), row.getValue()));
+        }
+        locked.keySet().retainAll(Set.copyOf(rows));
+        return locked;
     }
 
     private <T> List<T> query(Sql sql, SqlSession.RowReader<T> reader) {
@@ -282,7 +356,8 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public @Nullable StoredMessage find(String slot) {
-        return query(new Sql(this.select + " where slot = ? and hub_id = ?", slot, this.hubId), JdbcMessageStore::read)
+        return query(new Sql(this.select + " where slot = ? and hub_id = ? and queue not in (?, ?)", slot, this.hubId,
+                this.startedQueue, this.discardedQueue), JdbcMessageStore::read)
             .stream()
             .findFirst()
             .orElse(null);
@@ -290,12 +365,65 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public boolean exists(StoredMessage message) {
-        return this.idReads.execute(message.slot(), 0).contains(message.id());
+        Set<RowState> rows = this.rowReads.execute(message, 0);
+        return rows.contains(RowState.pending(message))
+                && (!message.isRunningCopy() || rows.contains(RowState.started(message)));
     }
 
-    private Set<String> readIds(List<String> slots) {
-        return Set.copyOf(query(new Sql("select id from " + this.table + " where ").in("slot", slots),
-                (row) -> row.getString(1)));
+    private Set<RowState> readRows(List<StoredMessage> messages) {
+        return this.executor.execute((session) -> readRows(session, messages));
+    }
+
+    private Set<RowState> readRows(SqlSession session, List<StoredMessage> messages) throws SQLException {
+        return Set.copyOf(session
+            .query(new Sql("select slot, id, status from " + this.table + " where queue <> ? and ", this.discardedQueue)
+                .in("slot",
+                        messages.stream()
+                            .flatMap((message) -> Stream.of(message.slot(), message.originalSlot()))
+                            .distinct()
+                            .toList()),
+                    RowState::read));
+    }
+
+    @Override
+    public boolean start(StoredMessage message) {
+        return this.starts.execute(message, message.size()).contains(message.id());
+    }
+
+    /**
+     * The original row changes in place, because a sender that waits for its lock would
+     * miss a new row.
+     */
+    private Set<String> startAll(List<StoredMessage> messages) {
+        return this.executor.inTransaction((session) -> {
+            Map<RowState, Long> sequences = lock(session, messages.stream().map(RowState::pending).toList(),
+                    " and inbox is not null");
+            List<StoredMessage> started = messages.stream()
+                .filter((message) -> sequences.containsKey(RowState.pending(message)))
+                .toList();
+            for (List<StoredMessage> part : session.split(started, StoredMessage::size)) {
+                List<List<Object>> copies = new ArrayList<>();
+                for (StoredMessage message : part) {
+                    copies.add(new ArrayList<>(values(message.runningCopy())));
+                    copies.getLast().add(Objects.requireNonNull(sequences.get(RowState.pending(message))));
+                }
+                session.update(session.dialect().upsert(this.table, COLUMNS_AND_SEQUENCE, copies));
+                session.update(new Sql(
+                        "update " + session.dialect().byPrimaryKey(this.table)
+                                + " set status = ?, queue = ?, inbox = null, retry_inbox = null where ",
+                        STARTED, this.startedQueue)
+                    .in("slot", part.stream().map(StoredMessage::slot).toList()));
+            }
+            return started.stream().map(StoredMessage::id).collect(Collectors.toSet());
+        });
+    }
+
+    @Override
+    public boolean discard(StoredMessage message, long now) {
+        return this.executor.execute((session) -> session.update(new Sql("update " + this.table
+                + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, args = '', context = '', compensation = null,"
+                + " last_error = null where slot = ? and id = ? and inbox is not null", this.discardedQueue, now,
+                message.slot(), message.id()))) == 1;
     }
 
     @Override
@@ -373,9 +501,29 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public void retryAt(StoredMessage message, long time, int attempts, String error) {
-        this.executor.execute((session) -> session.update(new Sql("update " + this.table
-                + " set retry_inbox = inbox, retry_at = ?, attempts = ?, last_error = ? where slot = ? and id = ? and status = 'PENDING'",
-                time, attempts, text(error), message.slot(), message.id())));
+        Sql update = new Sql(
+                "update " + this.table + " set retry_inbox = ?, retry_at = ?, attempts = ?, last_error = ?",
+                inbox(message.receiver()), time, attempts, text(error));
+        Sql record = new Sql("").add(update)
+            .add(" where slot = ? and id = ? and inbox is not null", message.slot(), message.id());
+        if (!message.isRunningCopy()) {
+            this.executor.execute((session) -> session.update(record));
+            return;
+        }
+        // A copy that awaits its retry would hold back its own replacement.
+        this.executor.inTransaction((session) -> {
+            RowState name = RowState.started(message);
+            if (session.update(record) == 0) {
+                return 0;
+            }
+            if (!lock(session, List.of(name), "").isEmpty()) {
+                session.update(new Sql("").add(update)
+                    .add(", status = 'PENDING', queue = ?, inbox = ? where slot = ?", queue(Status.PENDING),
+                            inbox(message.receiver()), name.slot()));
+            }
+            return readRows(session, List.of(message)).contains(name) ? 0
+                    : session.update(delete(session, List.of(message.slot())));
+        });
     }
 
     @Override
