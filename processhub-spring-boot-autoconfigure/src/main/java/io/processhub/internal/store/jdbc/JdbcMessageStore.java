@@ -319,7 +319,7 @@ final class JdbcMessageStore implements MessageStore {
             return 0;
         }
         session.begin();
-        List<String> slots = lock(session, rows, "").keySet().stream().map(RowState::slot).toList();
+        List<String> slots = lock(session, rows, new Sql("")).keySet().stream().map(RowState::slot).toList();
         for (List<String> part : session.split(slots, (_) -> 0)) {
             session.update(delete(session, part));
         }
@@ -331,15 +331,15 @@ final class JdbcMessageStore implements MessageStore {
      * Lock the rows that are unchanged and meet a condition, and return their sequence
      * numbers. Locked rows are skipped, because a sender's transaction may last long.
      */
-    private Map<RowState, Long> lock(SqlSession session, List<RowState> rows, String condition) throws SQLException {
+    private Map<RowState, Long> lock(SqlSession session, List<RowState> rows, Sql condition) throws SQLException {
         Map<RowState, Long> locked = new HashMap<>();
         for (List<RowState> part : session.split(rows, (_) -> 0)) {
             session
                 .query(new Sql(
                         "select slot, id, status, seq from " + session.dialect().byPrimaryKey(this.table) + " where ")
                     .in("slot", part.stream().map(RowState::slot).toList())
-                    .add(condition + " for update skip locked"),
-                        (row) -> Map.entry(RowState.read(row), row.getLong("seq")))
+                    .add(condition)
+                    .add(" for update skip locked"), (row) -> Map.entry(RowState.read(row), row.getLong("seq")))
                 .forEach((row) -> locked.put(row.getKey(), row.getValue()));
         }
         locked.keySet().retainAll(Set.copyOf(rows));
@@ -397,7 +397,7 @@ final class JdbcMessageStore implements MessageStore {
     private Set<String> startAll(List<StoredMessage> messages) {
         return this.executor.inTransaction((session) -> {
             Map<RowState, Long> sequences = lock(session, messages.stream().map(RowState::pending).toList(),
-                    " and inbox is not null");
+                    andInInbox());
             List<StoredMessage> started = messages.stream()
                 .filter((message) -> sequences.containsKey(RowState.pending(message)))
                 .toList();
@@ -418,12 +418,18 @@ final class JdbcMessageStore implements MessageStore {
         });
     }
 
+    /** With a condition on {@code inbox}, PostgreSQL might scan that column's index. */
+    private Sql andInInbox() {
+        return new Sql(" and status = 'PENDING' and queue <> ?", this.discardedQueue);
+    }
+
     @Override
     public boolean discard(StoredMessage message, long now) {
         return this.executor.execute((session) -> session.update(new Sql("update " + this.table
                 + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, args = '', context = '', compensation = null,"
-                + " last_error = null where slot = ? and id = ? and inbox is not null", this.discardedQueue, now,
-                message.slot(), message.id()))) == 1;
+                + " last_error = null where slot = ? and id = ?", this.discardedQueue, now, message.slot(),
+                message.id())
+            .add(andInInbox()))) == 1;
     }
 
     @Override
@@ -505,7 +511,8 @@ final class JdbcMessageStore implements MessageStore {
                 "update " + this.table + " set retry_inbox = ?, retry_at = ?, attempts = ?, last_error = ?",
                 inbox(message.receiver()), time, attempts, text(error));
         Sql record = new Sql("").add(update)
-            .add(" where slot = ? and id = ? and inbox is not null", message.slot(), message.id());
+            .add(" where slot = ? and id = ?", message.slot(), message.id())
+            .add(andInInbox());
         if (!message.isRunningCopy()) {
             this.executor.execute((session) -> session.update(record));
             return;
@@ -516,7 +523,7 @@ final class JdbcMessageStore implements MessageStore {
             if (session.update(record) == 0) {
                 return 0;
             }
-            if (!lock(session, List.of(name), "").isEmpty()) {
+            if (!lock(session, List.of(name), new Sql("")).isEmpty()) {
                 session.update(new Sql("").add(update)
                     .add(", status = 'PENDING', queue = ?, inbox = ? where slot = ?", queue(Status.PENDING),
                             inbox(message.receiver()), name.slot()));
