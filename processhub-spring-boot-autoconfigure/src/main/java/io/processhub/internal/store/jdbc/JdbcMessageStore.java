@@ -301,20 +301,22 @@ final class JdbcMessageStore implements MessageStore {
      */
     boolean purge(SqlSession session, long before) throws SQLException {
         String expired = "queue = ? and ready_at < ?";
-        boolean more = false;
-        for (Sql condition : List
-            .of(new Sql(expired, queue(Status.COMPENSATED), before), new Sql(expired, this.discardedQueue, before),
-                    new Sql("queue = ? and (select id from " + this.table
-                            + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING + "')) is null",
-                            this.startedQueue))) {
-            more |= purge(session,
-                    query(session, new Sql("select slot, id, status from " + this.table + " m where ").add(condition)
-                        .add(" limit " + PURGE_SIZE), RowState::read)) == PURGE_SIZE;
-        }
-        return more;
+        int compensated = purge(session, new Sql(expired, queue(Status.COMPENSATED), before));
+        int discarded = purge(session, new Sql(expired, this.discardedQueue, before));
+        // Behind a long snapshot, each purge would visit all names that it has deleted.
+        int names = (longSnapshot() != null) ? 0
+                : purge(session,
+                        new Sql("queue = ? and (select id from " + this.table
+                                + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
+                                + "')) is null", this.startedQueue));
+        return compensated == PURGE_SIZE || discarded == PURGE_SIZE || names == PURGE_SIZE;
     }
 
-    private int purge(SqlSession session, List<RowState> rows) throws SQLException {
+    private int purge(SqlSession session, Sql condition) throws SQLException {
+        List<RowState> rows = query(session,
+                new Sql("select slot, id, status from " + this.table + " m where ").add(condition)
+                    .add(" limit " + PURGE_SIZE),
+                RowState::read);
         if (rows.isEmpty()) {
             return 0;
         }

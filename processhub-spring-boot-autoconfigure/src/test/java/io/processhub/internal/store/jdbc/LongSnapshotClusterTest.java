@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 import javax.sql.DataSource;
@@ -108,6 +109,9 @@ class LongSnapshotClusterTest {
                             0, ?, ? + n, ?, case when mod(n, 10) = 0 then ? + n else 0 end, 0, 0 from generate_series(1, ?) n;
                         delete from PROCESSHUB_MESSAGE where sender = 's'""",
                 TextDigest.hex("default", "PENDING"), hourAgo, inbox, hourAgo, DEAD_ROWS);
+        // Rows without an inbox sort last, and make PostgreSQL fill the pages before them
+        // only by half.
+        jdbc.execute("reindex index PROCESSHUB_MESSAGE_INBOX");
     }
 
     /** The server publishes its statistics about once a second. */
@@ -118,6 +122,9 @@ class LongSnapshotClusterTest {
         int count = 0;
         for (long end = System.nanoTime() + 3_000_000_000L; System.nanoTime() - end < 0; count += 2) {
             deliver(hub, 2);
+            // A floor trails by some seconds, so the cost would grow with the machine's
+            // speed.
+            LockSupport.parkNanos(Duration.ofMillis(15).toNanos());
         }
         return (jdbc.queryForObject(pages, Long.class) - before) / count;
     }
