@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
@@ -45,6 +46,8 @@ class LongSnapshotClusterTest {
     private static final int DEAD_ROWS = LongRun.size(60_000, 360_000);
 
     private static final Queue<Integer> received = new ConcurrentLinkedQueue<>();
+
+    private static final AtomicInteger sent = new AtomicInteger();
 
     @Test
     void deliveredRowsCostNothingAndLateCommitsKeepTheirOrder() throws SQLException {
@@ -87,7 +90,7 @@ class LongSnapshotClusterTest {
         long begin = System.nanoTime();
         for (int i = 0; i < count; i++) {
             HubMessage message = message(i);
-            hub.send((i % 10 == 0) ? message.named(UUID.randomUUID().toString()) : message);
+            hub.send((sent.getAndIncrement() % 10 == 0) ? message.named(UUID.randomUUID().toString()) : message);
         }
         await().pollInterval(Duration.ofMillis(5)).until(() -> received.size() == count);
         return count * 1e9 / (System.nanoTime() - begin);
