@@ -105,7 +105,10 @@ final class DatabaseProcess {
         return "root".equals(System.getProperty("user.name"));
     }
 
-    /** Find a program on the path or in Debian's PostgreSQL directories. */
+    /**
+     * Find a program on the path or in Debian's PostgreSQL directories, unless its name
+     * is an absolute path.
+     */
     static Optional<Path> program(String name) {
         Stream<Path> path = Arrays.stream(System.getenv("PATH").split(":")).map(Path::of);
         return Stream.concat(path, debian()).map((bin) -> bin.resolve(name)).filter(Files::isExecutable).findFirst();

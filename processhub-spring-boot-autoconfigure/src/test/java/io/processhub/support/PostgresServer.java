@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 import javax.sql.DataSource;
 
@@ -18,13 +20,15 @@ import org.springframework.util.FileSystemUtils;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A PostgreSQL server for a test, started from the local installation on a free loopback
- * port.
+ * A PostgreSQL server for a test, on a free loopback port. It is started from the
+ * installation in {@code PROCESSHUB_POSTGRES_HOME}, or else from the system's.
  */
 public final class PostgresServer implements AutoCloseable {
 
     private static final String MISSING = "not tested with PostgreSQL: initdb and postgres are not installed"
             + " (.ci/tools installs them if permitted; Debian: postgresql)";
+
+    private final Path programs;
 
     private final Path directory;
 
@@ -36,21 +40,31 @@ public final class PostgresServer implements AutoCloseable {
      * Start the server, or skip the test with a message if PostgreSQL is not installed.
      */
     public static PostgresServer startOrSkip() {
-        Prerequisites.require(
-                DatabaseProcess.program("initdb").isPresent() && DatabaseProcess.program("postgres").isPresent(),
-                MISSING);
-        return new PostgresServer(null);
+        String home = System.getenv("PROCESSHUB_POSTGRES_HOME");
+        return (home != null) ? new PostgresServer(Path.of(home, "bin"), null) : startSystemVersionOrSkip();
     }
 
-    private PostgresServer(@Nullable PostgresServer primary) {
+    /** Start a server that ignores {@code PROCESSHUB_POSTGRES_HOME}. */
+    public static PostgresServer startSystemVersionOrSkip() {
+        Optional<Path> initdb = DatabaseProcess.program("initdb");
+        Prerequisites.require(initdb.isPresent(), MISSING);
+        try {
+            return new PostgresServer(initdb.orElseThrow().toRealPath().getParent(), null);
+        }
+        catch (IOException ex) {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private PostgresServer(Path programs, @Nullable PostgresServer primary) {
+        this.programs = programs;
         try {
             this.directory = Files.createTempDirectory("processhub-postgres");
             this.port = FreePorts.first(1);
             DatabaseProcess.chown(this.directory, "postgres");
-            DatabaseProcess
-                .run((primary != null) ? primary.client("pg_basebackup", "-D", data(), "-R", "-c", "fast", "--no-sync")
-                        : DatabaseProcess.commandAs("postgres", "initdb", "-D", data(), "-U", "test", "-A", "trust",
-                                "-E", "UTF8", "--no-sync"));
+            DatabaseProcess.run((primary != null)
+                    ? primary.client("pg_basebackup", "-D", data(), "-R", "-c", "fast", "--no-sync")
+                    : command("initdb", "-D", data(), "-U", "test", "-A", "trust", "-E", "UTF8", "-k", "--no-sync"));
             this.server = startServer();
         }
         catch (IOException ex) {
@@ -59,9 +73,12 @@ public final class PostgresServer implements AutoCloseable {
         awaitReady();
     }
 
+    private List<String> command(String program, String... arguments) {
+        return DatabaseProcess.commandAs("postgres", this.programs.resolve(program).toString(), arguments);
+    }
+
     private List<String> client(String program, String... arguments) {
-        List<String> command = DatabaseProcess.commandAs("postgres", program, "-h", "127.0.0.1", "-p",
-                String.valueOf(this.port), "-U", "test");
+        List<String> command = command(program, "-h", "127.0.0.1", "-p", String.valueOf(this.port), "-U", "test");
         command.addAll(List.of(arguments));
         return command;
     }
@@ -78,7 +95,7 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Start a streaming replica of this server. */
     public PostgresServer startReplica(boolean synchronous) {
-        PostgresServer replica = new PostgresServer(this);
+        PostgresServer replica = new PostgresServer(this.programs, this);
         if (synchronous) {
             configure("synchronous_standby_names = '*'");
             awaitTrue("select count(*) = 1 from pg_stat_replication where sync_state = 'sync'");
@@ -110,6 +127,50 @@ public final class PostgresServer implements AutoCloseable {
         await().atMost(TestApplications.LONG)
             .untilAsserted(() -> DatabaseProcess.run(client("pg_restore", "--clean", "--single-transaction", "-d",
                     "postgres", this.directory.resolve("backup").toString())));
+    }
+
+    /** Copy another server's database with this server's {@code pg_dump}. */
+    public void restoreDumpOf(PostgresServer source, String... options) throws IOException {
+        String file = this.directory.resolve("dump").toString();
+        List<String> dump = client("pg_dump", "-Fc", "-f", file, "-d", source.connectionString());
+        dump.addAll(List.of(options));
+        DatabaseProcess.run(dump);
+        DatabaseProcess.run(client("pg_restore", "-d", "postgres", file));
+    }
+
+    /**
+     * Restart another server for logical replication, and subscribe to all its tables.
+     */
+    public void subscribeTo(PostgresServer source) throws IOException {
+        source.configure("wal_level = logical");
+        source.shutDown();
+        source.restart();
+        restoreDumpOf(source, "--schema-only");
+        new JdbcTemplate(source.database()).execute("create publication upgrade for all tables");
+        new JdbcTemplate(database())
+            .execute("create subscription upgrade connection '" + source.connectionString() + "' publication upgrade");
+        awaitTrue("select bool_and(srsubstate = 'r') from pg_subscription_rel");
+    }
+
+    /** Replace this server's data with that of another, by {@code pg_upgrade}. */
+    public void upgradeFrom(PostgresServer source) throws IOException {
+        source.shutDown();
+        shutDown();
+        List<String> upgrade = new ArrayList<>(List.of("env", "-C", this.directory.toString()));
+        upgrade.addAll(command("pg_upgrade", "-U", "test", "-b", source.programs.toString(), "-d", source.data(), "-D",
+                data(), "--no-sync"));
+        DatabaseProcess.run(upgrade);
+        restart();
+    }
+
+    /** Stop the server once its standbys and subscribers have all commits. */
+    public void shutDown() throws IOException {
+        DatabaseProcess.run(command("pg_ctl", "stop", "-D", data()));
+        kill();
+    }
+
+    private String connectionString() {
+        return "host=127.0.0.1 user=test dbname=postgres port=" + this.port;
     }
 
     public DataSource database() {
@@ -146,10 +207,8 @@ public final class PostgresServer implements AutoCloseable {
     }
 
     private DatabaseProcess startServer() throws IOException {
-        return new DatabaseProcess("QUIT",
-                DatabaseProcess.commandAs("postgres", "postgres", "-D", data(), "-h", "127.0.0.1", "-p",
-                        String.valueOf(this.port), "-k", this.directory.toString(), "-F"),
-                this.directory.resolve("log"));
+        return new DatabaseProcess("QUIT", command("postgres", "-D", data(), "-h", "127.0.0.1", "-p",
+                String.valueOf(this.port), "-k", this.directory.toString(), "-F"), this.directory.resolve("log"));
     }
 
     private void awaitReady() {

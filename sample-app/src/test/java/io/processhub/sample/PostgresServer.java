@@ -65,7 +65,8 @@ final class PostgresServer implements AutoCloseable {
     }
 
     private static String findControl() throws IOException {
-        return find("/usr/lib/postgresql/*/bin/pg_ctl", "postgresql");
+        return find(System.getenv().getOrDefault("PROCESSHUB_POSTGRES_HOME", "/usr/lib/postgresql/*") + "/bin/pg_ctl",
+                "postgresql");
     }
 
     private static String find(String pattern, String debianPackage) throws IOException {
