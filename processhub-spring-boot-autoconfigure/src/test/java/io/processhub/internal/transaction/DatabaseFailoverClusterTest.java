@@ -2,34 +2,69 @@ package io.processhub.internal.transaction;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import javax.sql.DataSource;
+
+import io.processhub.ChildCallException;
 import io.processhub.ChildSpec;
+import io.processhub.HubMessage;
+import io.processhub.HubScheduled;
 import io.processhub.StateLostEvent;
 import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.transaction.AccountCluster.Handle;
+import io.processhub.internal.transaction.Accounts.Account;
 import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MariaDbServer;
+import io.processhub.support.MySqlServer;
+import io.processhub.support.PgBouncer;
 import io.processhub.support.PostgresServer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** The database is the truth, also when it goes back or its host vanishes. */
 @Tag("extended")
+@ExtendWith(OutputCaptureExtension.class)
 class DatabaseFailoverClusterTest {
+
+    /** Has the same effect as the role's timeout that the manual recommends. */
+    private static final String IDLE_TIMEOUT = "&options=-c%20idle_in_transaction_session_timeout=30s";
+
+    private static final String TIME_LIMIT = "processhub.durability.time-limit=3s";
+
+    private static final String POOL = "spring.datasource.hikari.maximum-pool-size=8";
+
+    private static final String CLOSING = "Closing its connection";
 
     @Test
     void failoverToALaggingReplicaLosesWholeCommits() throws Throwable {
@@ -102,16 +137,134 @@ class DatabaseFailoverClusterTest {
     }
 
     @Test
-    void transactionsEndWhenTheirHostVanishes() throws Throwable {
+    void transactionsEndWhenTheirHostVanishesButNotWhileTheyWaitForAPartner(CapturedOutput output) throws Throwable {
         try (PostgresServer primary = PostgresServer.startOrSkip();
                 PostgresServer replica = primary.startReplica(true);
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(primary.url());
-                AccountCluster cluster = new AccountCluster(endpoint.url())) {
+                AccountCluster cluster = new AccountCluster(endpoint.url() + IDLE_TIMEOUT,
+                        List.of(Accounts.class, Job.class), TIME_LIMIT, POOL,
+                        "spring.datasource.hikari.validation-timeout=500")) {
+            assertSlowPartnersAreAwaited(cluster);
+            assertThat(output).doesNotContain(CLOSING);
+
             assertDeadConnectionsEnd(cluster, "pg_sleep", endpoint, () -> {
                 replica.promote();
                 endpoint.switchTo(replica.url());
             });
+            assertThat(output).contains("after a failover or restart. " + CLOSING);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void slowPartnersAreAwaitedWithoutAnIdleTimeoutAndOnOtherDatabases() throws Exception {
+        try (PostgresServer postgres = PostgresServer.startOrSkip();
+                MariaDbServer mariaDb = MariaDbServer.startOrSkip();
+                MySqlServer mySql = MySqlServer.startOrSkip()) {
+            for (String url : List.of(postgres.url(), mariaDb.url(), mySql.url())) {
+                try (AccountCluster cluster = new AccountCluster(url, List.of(Accounts.class, Job.class), TIME_LIMIT,
+                        POOL)) {
+                    assertSlowPartnersAreAwaited(cluster);
+                }
+            }
+        }
+    }
+
+    /**
+     * PgBouncer gives the driver a random session ID, which the hub does not find on the
+     * server.
+     */
+    @Test
+    @Tag("long")
+    void slowPartnersAreAwaitedIfOnlyTheApplicationUsesPgBouncer() throws Exception {
+        try (PostgresServer server = PostgresServer.startOrSkip();
+                PgBouncer proxy = PgBouncer.startOrSkip(server, 20);
+                AccountCluster cluster = new AccountCluster(proxy.url("app"),
+                        List.of(Accounts.class, Job.class, ManagedDatabaseClusterTest.HubPool.class), TIME_LIMIT, POOL,
+                        "test.hub-database=" + server.url())) {
+            assertSlowPartnersAreAwaited(cluster);
+        }
+    }
+
+    /** The server is healthy, and has a session that is not in a transaction. */
+    @Test
+    void transactionEndsIfOnlyItsConnectionIsLost(CapturedOutput output) throws Exception {
+        try (PostgresServer server = PostgresServer.startOrSkip();
+                DatabaseEndpoint network = new DatabaseEndpoint(server.url());
+                AccountCluster cluster = new AccountCluster(server.url(), TIME_LIMIT);
+                SingleConnectionDataSource own = new SingleConnectionDataSource(network.url() + IDLE_TIMEOUT, true)) {
+            TransactionTemplate transaction = new TransactionTemplate(new JdbcTransactionManager(own));
+            Handle account = cluster.create("durable");
+            account.call().plain(script((a) -> transaction.executeWithoutResult((_) -> a.add(1))));
+
+            assertThatThrownBy(() -> account.call().plain(script((a) -> transaction.executeWithoutResult((_) -> {
+                a.add(2);
+                network.vanish();
+                new JdbcTemplate(own).execute("select 1");
+            })))).isInstanceOfSatisfying(ChildCallException.class,
+                    (ex) -> assertThat(ex.reason()).isNotEqualTo(ChildCallException.Reason.TIMED_OUT));
+            assertThat(output).contains(CLOSING).doesNotContain("after a failover");
+        }
+    }
+
+    private static void assertSlowPartnersAreAwaited(AccountCluster cluster) {
+        // The hub learns the idle timeout of each connection from its first transaction.
+        callPartner(cluster, Duration.ofSeconds(1), 1);
+        // This is longer than the hub needs to abort a dead connection.
+        callPartner(cluster, Duration.ofSeconds(7), 2);
+    }
+
+    /**
+     * Wait in each phase of a call's transaction, in a message and in a scheduled run.
+     */
+    private static void callPartner(AccountCluster cluster, Duration latency, long amount) {
+        AtomicInteger requests = new AtomicInteger();
+        Runnable partner = () -> {
+            requests.incrementAndGet();
+            await().during(latency).until(() -> true);
+        };
+        String waitFirst = script((a) -> {
+            partner.run();
+            a.book(amount);
+        });
+        String waitLater = script((a) -> {
+            a.jdbc().execute("select 1");
+            partner.run();
+            a.book(amount);
+        });
+        String waitLast = script((a) -> {
+            a.book(amount);
+            partner.run();
+        });
+        String lazily = script((a) -> {
+            DataSource lazy = new LazyConnectionDataSourceProxy(Objects.requireNonNull(a.jdbc().getDataSource()));
+            new TransactionTemplate(new JdbcTransactionManager(lazy)).executeWithoutResult((_) -> {
+                a.add(amount);
+                new JdbcTemplate(lazy).update("insert into ledger values (?, ?)", (insert) -> {
+                    partner.run();
+                    insert.setString(1, a.child().key().value());
+                    insert.setLong(2, amount);
+                });
+            });
+        });
+        Job.work.set((jdbc) -> {
+            partner.run();
+            jdbc.update("insert into ledger values ('schedule', ?)", amount);
+        });
+        cluster.advanceUntil(() -> requests.get() == 1);
+        cluster.hub()
+            .send(HubMessage.toChild(Account.class, cluster.create("durable").id(), (a) -> a.transactional(waitFirst)));
+        Stream
+            .<Callable<Long>>of(() -> cluster.create("durable").call().transactional(waitFirst),
+                    () -> cluster.create("durable").call().transactional(waitLater),
+                    () -> cluster.create("durable").call().transactional(waitLast),
+                    () -> cluster.create("durable").call().plain(lazily))
+            .forEach((call) -> Thread.startVirtualThread(new FutureTask<>(call)));
+
+        await().untilAsserted(() -> assertThat(
+                cluster.jdbc().queryForList("select child from ledger where amount = ?", String.class, amount))
+            .hasSize(6));
+        assertThat(requests).hasValue(6);
     }
 
     private static void book(Handle account, long amount) {
@@ -209,6 +362,24 @@ class DatabaseFailoverClusterTest {
             assertThat(account.call().amounts()).containsExactly(1L, 3L);
         }
         assertThat(losses).isEmpty();
+    }
+
+    static class Job {
+
+        static final AtomicReference<@Nullable Consumer<JdbcTemplate>> work = new AtomicReference<>();
+
+        private final JdbcTemplate jdbc;
+
+        Job(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @Transactional
+        @HubScheduled(name = "job", fixedDelay = "1s")
+        public void run() {
+            Optional.ofNullable(work.getAndSet(null)).ifPresent((next) -> next.accept(this.jdbc));
+        }
+
     }
 
 }

@@ -38,15 +38,12 @@ public record DatabaseIdentity(String server, String name, boolean primary, Stri
             return UNSUPPORTED;
         }
         String cluster = dialect.isMySqlFamily() ? galeraClusterOf(physical) : null;
-        // PostgreSQL takes the snapshot at the first query, and then rejects a change of
-        // the isolation level.
         boolean beginsTransaction = !physical.getAutoCommit() && ServerSessions.isPostgresIdle(physical);
-        try (Statement statement = physical.createStatement();
-                ResultSet row = statement.executeQuery(queryFor(dialect))) {
-            row.next();
-            return new DatabaseIdentity((cluster != null) ? cluster : row.getString(1),
-                    Objects.toString(row.getString(2), ""), row.getBoolean(3),
-                    String.valueOf(physical.getMetaData().getURL()));
+        try {
+            return ServerSessions.describe(physical, queryFor(dialect),
+                    (row) -> new DatabaseIdentity((cluster != null) ? cluster : row.getString(1),
+                            Objects.toString(row.getString(2), ""), row.getBoolean(3),
+                            String.valueOf(physical.getMetaData().getURL())));
         }
         catch (SQLException ex) {
             // Other products also use PostgreSQL's driver.
@@ -54,11 +51,6 @@ public record DatabaseIdentity(String server, String name, boolean primary, Stri
                 return UNSUPPORTED;
             }
             throw ex;
-        }
-        finally {
-            if (beginsTransaction && !physical.isClosed()) {
-                physical.rollback();
-            }
         }
     }
 

@@ -5,6 +5,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -75,11 +76,38 @@ final class ServerSessions {
         return target.unwrap(Connection.class);
     }
 
+    /**
+     * Read one row on a driver's connection, without beginning a transaction. PostgreSQL
+     * takes the snapshot at the first query, and then rejects a change of the isolation
+     * level.
+     */
+    static <T> T describe(Connection physical, String query, SqlSession.RowReader<T> reader) throws SQLException {
+        boolean beginsTransaction = !physical.getAutoCommit() && isPostgresIdle(physical);
+        try (Statement statement = physical.createStatement(); ResultSet row = statement.executeQuery(query)) {
+            row.next();
+            return reader.read(row);
+        }
+        finally {
+            if (beginsTransaction && !physical.isClosed()) {
+                physical.rollback();
+            }
+        }
+    }
+
     /** Return whether PostgreSQL's driver has not yet begun a transaction. */
     static boolean isPostgresIdle(Connection physical) {
         Method method = ClassUtils.getMethodIfAvailable(physical.getClass(), "getTransactionState");
         return method != null && method.trySetAccessible()
                 && "IDLE".equals(String.valueOf(ReflectionUtils.invokeMethod(method, physical)));
+    }
+
+    /** Return {@code false} if PostgreSQL's encoding lacks some characters. */
+    static boolean storesUnicode(Connection connection) throws SQLException {
+        Connection physical = physical(connection);
+        Method method = ClassUtils.getMethodIfAvailable(physical.getClass(), "getParameterStatus", String.class);
+        return method == null || !method.trySetAccessible()
+                || !(ReflectionUtils.invokeMethod(method, physical, "server_encoding") instanceof String encoding)
+                || encoding.equals("UTF8") || encoding.equals("SQL_ASCII");
     }
 
     /** Return the server's ID of the session of a driver's connection, or -1. */

@@ -3,7 +3,6 @@ package io.processhub.internal.store.jdbc;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,16 +27,13 @@ final class SessionWatchdog {
 
     private static final Logger log = EscapingLogger.of(SessionWatchdog.class);
 
-    private static final String MYSQL_SERVER = "concat(@@hostname, ' ', @@port, ' ', @@server_id)";
-
     private final SqlExecutor executor;
 
     private final long timeout;
 
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
 
-    /** Connections with the same scope can see each other's sessions. */
-    private final Map<Connection, String> scopes = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<Connection, Session> sessions = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final LogRateLimiter warnings = new LogRateLimiter();
 
@@ -50,13 +46,32 @@ final class SessionWatchdog {
 
     private volatile long serverSince = System.nanoTime();
 
+    /**
+     * What a server reports about a connection.
+     *
+     * @param user on MySQL and MariaDB, which show a user only that user's sessions
+     */
+    private record Session(String server, String user, long id) {
+
+        static String query(Dialect dialect) {
+            return dialect.isMySqlFamily()
+                    ? "select concat(@@hostname, ' ', @@port, ' ', @@server_id), current_user(), connection_id()"
+                    : "select cast(extract(epoch from pg_postmaster_start_time()) * 1000000 as bigint), '', pg_backend_pid()";
+        }
+
+        static Session read(ResultSet row) throws SQLException {
+            return new Session(row.getString(1), row.getString(2), row.getLong(3));
+        }
+
+    }
+
     private static final class Watch {
 
         private final Connection connection;
 
         private final long begin = System.nanoTime();
 
-        /** The driver's connection, unless it may lead to a replica. */
+        /** The driver's connection, unless it may lead to a replica or a proxy. */
         private volatile @Nullable Connection physical;
 
         private volatile int misses;
@@ -77,7 +92,7 @@ final class SessionWatchdog {
         Watch watch = new Watch(connection);
         this.watches.add(watch);
         try {
-            watch.physical = primary ? physical(connection) : null;
+            watch.physical = primary ? identify(connection) : null;
         }
         catch (SQLException ex) {
             log.debug("Failed to identify the session of a transaction.", ex);
@@ -85,23 +100,17 @@ final class SessionWatchdog {
         return () -> this.watches.remove(watch);
     }
 
-    private Connection physical(Connection connection) throws SQLException {
+    /** Return the driver's connection, if it stays with one session of a server. */
+    private @Nullable Connection identify(Connection connection) throws SQLException {
         Connection physical = ServerSessions.physical(connection);
-        if (!this.scopes.containsKey(physical)) {
-            this.scopes.put(physical, Dialect.of(physical).isMySqlFamily() ? mySqlScopeOf(physical) : "");
+        long id = ServerSessions.idOf(physical);
+        Session session = this.sessions.get(physical);
+        if (session == null && id >= 0 && Dialect.of(physical) != Dialect.H2) {
+            session = ServerSessions.describe(physical, Session.query(Dialect.of(physical)), Session::read);
+            this.sessions.put(physical, session);
         }
-        return physical;
-    }
-
-    /**
-     * A server shows a user only that user's sessions, and none of other Galera nodes.
-     */
-    private static String mySqlScopeOf(Connection physical) throws SQLException {
-        try (Statement statement = physical.createStatement();
-                ResultSet row = statement.executeQuery("select concat(current_user(), ' ', " + MYSQL_SERVER + ")")) {
-            row.next();
-            return row.getString(1);
-        }
+        // A proxy such as PgBouncer gives the driver an ID of its own.
+        return (session != null && session.id() == id) ? physical : null;
     }
 
     /**
@@ -114,32 +123,19 @@ final class SessionWatchdog {
                 return false;
             }
             boolean postgres = session.dialect() == Dialect.POSTGRESQL;
-            Map.Entry<String, Long> own = session.query(
-                    new Sql(postgres ? "select extract(epoch from pg_postmaster_start_time())::text, pg_backend_pid()"
-                            : "select " + MYSQL_SERVER + ", connection_id()"),
-                    (row) -> Map.entry(row.getString(1), row.getLong(2)))
-                .getFirst();
-            boolean changed = isTakenOver(session, own.getKey());
+            Session own = session.query(new Sql(Session.query(session.dialect())), Session::read).getFirst();
+            boolean changed = isTakenOver(session, own.server());
             this.serverSince = changed ? System.nanoTime() : this.serverSince;
             List<Watch> old = this.watches.stream()
                 .filter((watch) -> System.nanoTime() - watch.begin > this.timeout)
                 .toList();
             if (!old.isEmpty()) {
-                Map<Long, Boolean> running = new HashMap<>();
-                session
-                    .query(new Sql(postgres
-                            ? "select pid, state = 'active' from pg_stat_activity where state is distinct from 'idle'"
-                            : "select id, command <> 'Sleep' from information_schema.processlist"),
-                            (row) -> Map.entry(row.getLong(1), row.getBoolean(2)))
-                    .forEach((row) -> running.put(row.getKey(), row.getValue()));
-                // A proxy such as PgBouncer gives the driver an ID of its own.
-                Connection reference = physical(session.connection());
-                String scope = (ServerSessions.idOf(reference) == own.getValue()) ? this.scopes.get(reference) : null;
-                for (Watch watch : old) {
-                    Connection physical = watch.physical;
-                    judge(watch, (physical != null && scope != null && scope.equals(this.scopes.get(physical)))
-                            ? ServerSessions.idOf(physical) : -1, running);
-                }
+                Map<Long, Boolean> idle = new HashMap<>();
+                session.query(
+                        new Sql(postgres ? "select pid, state = 'idle' from pg_stat_activity"
+                                : "select id, false from information_schema.processlist"),
+                        (row) -> idle.put(row.getLong(1), row.getBoolean(2)) == null);
+                old.forEach((watch) -> judge(watch, own, postgres, idle));
             }
             return changed;
         });
@@ -161,18 +157,54 @@ final class SessionWatchdog {
         return takenOver;
     }
 
-    private void judge(Watch watch, long id, Map<Long, Boolean> running) {
-        boolean dead = id >= 0 && !running.containsKey(id)
-                || watch.begin - this.serverSince < 0 && !running.getOrDefault(id, false);
+    /**
+     * Abort a connection whose session the server lacks.
+     * @param idle whether each of the server's sessions is outside a transaction
+     */
+    private void judge(Watch watch, Session own, boolean postgres, Map<Long, Boolean> idle) {
+        Connection physical = watch.physical;
+        Session session = (physical != null) ? this.sessions.get(physical) : null;
+        if (physical == null || session == null || !session.user().equals(own.user())
+                || !session.server().equals(own.server())) {
+            // A session on another Galera node is not visible, but may be alive.
+            count(watch, postgres && session != null || watch.begin - this.serverSince < 0,
+                    "is no longer on the hub's database server after a failover or restart");
+        }
+        else if (idle.getOrDefault(session.id(), false)) {
+            count(watch, true, "does not respond, because the network has lost a statement or its result");
+            // The driver begins a transaction only with its first statement, so the
+            // application may also be busy with something else.
+            Threads.virtual("processhub-session-check").start(() -> ping(watch, physical));
+        }
+        else {
+            count(watch, !idle.containsKey(session.id()),
+                    "has been ended by the database, for example because of an idle timeout");
+        }
+    }
+
+    /** The driver sends the empty statement only after the application's has returned. */
+    private static void ping(Watch watch, Connection physical) {
+        try {
+            // A timeout would also apply to the application's current statement.
+            if (physical.isValid(0)) {
+                watch.misses = 0;
+            }
+        }
+        catch (SQLException ex) {
+            log.debug("Failed to check the connection of a transaction.", ex);
+        }
+    }
+
+    private void count(Watch watch, boolean dead, String cause) {
         // One miss can be a transaction that has just committed.
         int misses = dead ? watch.misses + 1 : 0;
         watch.misses = misses;
         if (misses > 1 && this.watches.remove(watch)) {
-            String suppressed = this.warnings.next(this, System.nanoTime());
+            String suppressed = this.warnings.next(cause, System.nanoTime());
             if (suppressed != null) {
                 log.warn(
-                        "The database no longer has the session of a child's transaction, for example after a failover. Closing its connection, which fails that transaction{}.",
-                        suppressed);
+                        "The session of a child's transaction {}. Closing its connection, which fails that transaction{}.",
+                        cause, suppressed);
             }
             Threads.virtual("processhub-abort").start(() -> {
                 try {
