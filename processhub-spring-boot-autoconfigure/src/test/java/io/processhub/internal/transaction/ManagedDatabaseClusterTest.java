@@ -13,14 +13,17 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.processhub.ChildCallException;
+import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.StoredEntities;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.ProcessHubDataSource;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
 import io.processhub.internal.store.jdbc.PoolerCheck;
 import io.processhub.internal.transaction.AccountCluster.Handle;
+import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MariaDbServer;
@@ -31,10 +34,13 @@ import io.processhub.support.PresetCluster;
 import io.processhub.support.PresetCluster.CounterApi;
 import io.processhub.support.TestApplications;
 import io.processhub.test.FreePorts;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.annotation.Value;
@@ -56,6 +62,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -142,6 +149,61 @@ class ManagedDatabaseClusterTest {
             assertThatThrownBy(() -> assertPresetWorks(server.url() + "&preferQueryMode=simple" + escapes,
                     "processhub.durability.initialize-schema=always"))
                 .hasStackTraceContaining("alters binary values");
+        }
+    }
+
+    /** The letter is part of the encoding, and the emoji is not, except in SQL_ASCII. */
+    @ParameterizedTest
+    @CsvSource({ "LATIN1, \u00ff", "WIN1252, \u20ac", "EUC_JP, \u65e5", "SQL_ASCII, \u20ac" })
+    void postgresAcceptsOtherEncodings(String encoding, String letter) throws Exception {
+        String emoji = "\ud83d\ude00";
+        try (PostgresServer server = PostgresServer.startOrSkip()) {
+            new JdbcTemplate(server.database())
+                .execute("create database other template template0 locale 'C' encoding '" + encoding + "'");
+            try (AccountCluster cluster = new AccountCluster(server.url().replace("/postgres", "/other"), ARBITER,
+                    "processhub.save-timeout=3s")) {
+                exercise(cluster);
+                List<String> ids = List.of("a", "a~", "a" + letter, "a" + letter + "z", "a" + letter + letter, "b");
+                for (String id : ids) {
+                    new Handle(cluster, "@entity/durable/" + id).call().plain(script((a) -> a.add(1)));
+                }
+                StoredEntities<Entries> entities = cluster.hub().entities("durable", Entries.class);
+                for (String prefix : Stream.concat(Stream.of("", letter), ids.stream()).toList()) {
+                    assertThat(Stream
+                        .iterate(entities.list(prefix, null, 2), Objects::nonNull,
+                                (page) -> (page.next() != null) ? entities.list(prefix, page.next(), 2) : null)
+                        .flatMap((page) -> page.entities().stream())).map(StoredEntities.Item::id)
+                        .isEqualTo(ids.stream().filter((id) -> id.startsWith(prefix)).toList());
+                }
+
+                // The text of an exception can be anything.
+                Handle account = cluster.create("durable");
+                Accounts.Script failing = (_) -> {
+                    throw new IllegalStateException("Rejected " + emoji);
+                };
+                cluster.hub().send(account.message(failing));
+                cluster.hub().send(account.message(failing).onFailure(account.message((a) -> a.add(1))));
+                cluster.advanceUntil(() -> account.inbox().containsAll(List.of("DEAD", "COMPENSATED")));
+                account.awaitState(1L);
+                cluster.hub().start(ChildSpec.of("tagged", "ordinary", null).metadata("mood", emoji)).join().orThrow();
+
+                Handle foreign = new Handle(cluster, "@entity/durable/" + emoji);
+                List<ThrowingCallable> uses = List.of(() -> foreign.call().plain(script((a) -> a.add(1))),
+                        () -> entities.list(emoji, null, 1), () -> cluster.hub().send(foreign.message((a) -> a.add(1))),
+                        () -> account.call().plain(script((a) -> {
+                            a.add(2);
+                            a.hub().send(foreign.message((b) -> b.add(1)));
+                        })), () -> cluster.hub().start(ChildSpec.of(emoji, "ordinary", null)).join().orThrow());
+                if (encoding.equals("SQL_ASCII")) {
+                    assertThat(uses).allSatisfy((use) -> assertThatCode(use).doesNotThrowAnyException());
+                }
+                else {
+                    assertThat(uses).allSatisfy(
+                            (use) -> assertThatThrownBy(use).hasStackTraceContaining("has no equivalent in encoding"));
+                    await().ignoreExceptions().untilAsserted(() -> account.assertState(1L));
+                }
+                exercise(cluster);
+            }
         }
     }
 

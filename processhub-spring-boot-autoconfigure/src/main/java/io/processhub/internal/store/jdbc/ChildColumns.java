@@ -68,8 +68,8 @@ public record ChildColumns(String hubId) {
         String options = JSON.writeValueAsString(new Options(spec.tags(), spec.metadata(), spec.restart(),
                 spec.shutdown(), spec.placement(), (row.revision() == 0) ? null : row.revision()));
         return List.of(this.hubId, bucket, row.key().value(), spec.type(),
-                Sql.nullable((spec.args() == null) ? null : ((Json) spec.args()).text(), Types.VARCHAR), options,
-                row.epoch(), row.version(), row.startId(), row.removedAt());
+                Sql.nullable((spec.args() == null) ? null : ((Json) spec.args()).text(), Types.VARCHAR),
+                Sql.escapable(options), row.epoch(), row.version(), row.startId(), row.removedAt());
     }
 
     public static ChildRecord read(ResultSet row) throws SQLException {

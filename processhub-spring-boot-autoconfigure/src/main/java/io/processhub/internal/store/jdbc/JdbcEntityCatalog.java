@@ -55,21 +55,32 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
     }
 
     private List<Listed> page(Range range, String content) {
-        return this.executor.execute((session) -> {
+        List<Listed> rows = this.executor.execute((session) -> {
             boolean postgres = session.dialect() == Dialect.POSTGRESQL;
             String key = postgres ? "child_key collate \"C\"" : "child_key";
             boolean first = range.after().compareTo(range.prefix()) < 0;
-            // H2 compares UTF-16 units, and the other databases compare code points.
-            String last = range.prefix() + ((session.dialect() == Dialect.H2) ? "\uffff\uffff"
-                    : Character.toString(Character.MAX_CODE_POINT).repeat(2));
             return session.query(
                     new Sql(postgres ? "set local enable_sort = off; " : "").add(select(content))
                         .add(" and " + key + (first ? " >= ?" : " > ?") + " and " + key + " < ?",
-                                first ? range.prefix() : range.after(), last)
+                                first ? range.prefix() : range.after(), limitOf(range.prefix(), session.dialect()))
                         .add(" and (content is not null or alarm_at is not null) order by "
                                 + (postgres ? "" : "hub_id, ") + key + " limit " + range.limit()),
                     JdbcEntityCatalog::read);
         });
+        return rows.stream().filter((row) -> row.key().value().startsWith(range.prefix())).toList();
+    }
+
+    /**
+     * Return a text that follows all keys with a prefix. PostgreSQL's encoding may lack
+     * any character outside ASCII, so other keys may precede that text too.
+     */
+    private static String limitOf(String prefix, Dialect dialect) {
+        return switch (dialect) {
+            case POSTGRESQL -> endOf(prefix);
+            // H2 compares UTF-16 units, and the other databases compare code points.
+            case H2 -> prefix + "\uffff\uffff";
+            case MYSQL, MARIADB -> prefix + Character.toString(Character.MAX_CODE_POINT).repeat(2);
+        };
     }
 
     /**
@@ -112,9 +123,15 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
         return types;
     }
 
-    /** Return the first text after all keys with a prefix that ends with a slash. */
+    /**
+     * Return a text after all keys with a prefix, by raising its last ASCII character.
+     */
     private static String endOf(String prefix) {
-        return prefix.substring(0, prefix.length() - 1) + (char) ('/' + 1);
+        int last = prefix.length() - 1;
+        while (prefix.charAt(last) >= Byte.MAX_VALUE) {
+            last--;
+        }
+        return prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
     }
 
     /** On PostgreSQL, the key may belong to another hub. */

@@ -268,15 +268,15 @@ final class JdbcMessageStore implements MessageStore {
     private List<Object> values(StoredMessage message) {
         boolean pending = message.status() == Status.PENDING;
         return List.of(message.slot(), message.id(), message.sender(), message.call().receiver(),
-                message.call().method(), message.call().args(), text(message.compensation()), message.context(),
-                message.sentAt(), message.dueAt(), message.status().name(), message.attempts(), text(message.error()),
-                this.hubId, queue(message.status()), message.readyAt(),
+                message.call().method(), message.call().args(), Sql.nullable(message.compensation(), Types.VARCHAR),
+                Sql.escapable(message.context()), message.sentAt(), message.dueAt(), message.status().name(),
+                message.attempts(), text(message.error()), this.hubId, queue(message.status()), message.readyAt(),
                 text(pending ? inbox(message.receiver()) : null), message.readyAt(), text(null), 0L);
     }
 
     /** PostgreSQL rejects the NUL character, which an exception's message may contain. */
     static Object text(@Nullable String value) {
-        return Sql.nullable((value != null) ? value.replace('\0', ' ') : null, Types.VARCHAR);
+        return Sql.escapable((value != null) ? value.replace('\0', ' ') : null);
     }
 
     private static StoredMessage read(ResultSet row) throws SQLException {

@@ -1,5 +1,6 @@
 package io.processhub.internal.store.jdbc;
 
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Types;
@@ -7,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import org.jspecify.annotations.Nullable;
@@ -14,11 +17,34 @@ import org.jspecify.annotations.Nullable;
 /** Builds the text of a statement together with its parameters. */
 public final class Sql {
 
+    private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}+");
+
     private final StringBuilder text = new StringBuilder();
 
     private final List<Object> parameters = new ArrayList<>();
 
     private record Null(int type) {
+    }
+
+    private record Escapable(String text) {
+
+        /** Escape everything outside ASCII unless the database can store any text. */
+        String encodeFor(Connection connection) throws SQLException {
+            if (NOT_ASCII.matcher(this.text).find() && !ServerSessions.storesUnicode(connection)) {
+                return NOT_ASCII.matcher(this.text)
+                    .replaceAll((found) -> found.group()
+                        .chars()
+                        .mapToObj("\\\\u%04x"::formatted)
+                        .collect(Collectors.joining()));
+            }
+            return this.text;
+        }
+
+        @Override
+        public String toString() {
+            return this.text;
+        }
+
     }
 
     public Sql(String text, Object... parameters) {
@@ -28,6 +54,14 @@ public final class Sql {
     /** Return a parameter for a value that may be null, given its {@link Types} code. */
     public static Object nullable(@Nullable Object value, int type) {
         return (value != null) ? value : new Null(type);
+    }
+
+    /**
+     * Return a parameter for JSON or the text of an error. Characters that the database's
+     * encoding may lack are escaped as in JSON, instead of failing the statement.
+     */
+    static Object escapable(@Nullable String text) {
+        return (text != null) ? new Escapable(text) : new Null(Types.VARCHAR);
     }
 
     public Sql add(String text, Object... parameters) {
@@ -81,6 +115,7 @@ public final class Sql {
         for (Object parameter : this.parameters) {
             switch (parameter) {
                 case Null absent -> statement.setNull(++index, absent.type());
+                case Escapable value -> statement.setString(++index, value.encodeFor(statement.getConnection()));
                 case byte[] bytes -> statement.setBytes(++index, bytes);
                 default -> statement.setObject(++index, parameter);
             }
