@@ -15,7 +15,6 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogRateLimiter;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.ScheduleKeys;
-import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.ReplicatedStateStore;
@@ -170,17 +169,6 @@ public final class ChildState {
         }
     }
 
-    private Attachments noteKeys(Attachments attachments) {
-        if (!attachments.receipts().isEmpty()) {
-            keys().filter().add(attachments.receipts().keySet());
-        }
-        return attachments;
-    }
-
-    private long measure() {
-        return this.journal.size() + ((this.keys != null) ? this.keys.filter().bytes() : 0);
-    }
-
     private void keysStored(long count) {
         if (count > 0) {
             keys().stored(count);
@@ -210,8 +198,8 @@ public final class ChildState {
         synchronized (this.writer) {
             byte[] bytes = change.apply(this.journal);
             if (bytes != null) {
-                resize(measure());
-                this.writer.attach(noteKeys(this.journal.takeAttachments()));
+                resize(this.journal.size());
+                this.writer.attach(this.journal.takeAttachments());
                 this.writer.put(bytes);
             }
         }
@@ -271,8 +259,8 @@ public final class ChildState {
             if (bytes == null) {
                 return false;
             }
-            resize(measure());
-            this.writer.attach(noteKeys(this.journal.takeAttachments()));
+            resize(this.journal.size());
+            this.writer.attach(this.journal.takeAttachments());
             this.flushedKeys = this.journal.keyCount();
             return this.writer.putForConfirmation(bytes, inline);
         }
@@ -348,7 +336,7 @@ public final class ChildState {
         StateJournal.Write content = read((current) -> current.preview(changes));
         ConditionalEntityStore.Replace write = own.write(this.claim.epoch(), this.writer.writtenVersion(),
                 this.writer.reserveVersion(), content.bytes());
-        return !transaction.write(new TransactionalStore.Commit(key(), write, noteKeys(content.attachments()))) ? null
+        return !transaction.write(new TransactionalStore.Commit(key(), write, content.attachments())) ? null
                 : (committed) -> {
                     if (!committed) {
                         revoke(write);
@@ -357,7 +345,7 @@ public final class ChildState {
                     own.committed(write);
                     synchronized (this.writer) {
                         this.journal.applyWritten(changes);
-                        resize(measure());
+                        resize(this.journal.size());
                         keysStored(this.journal.keyCount());
                         this.writer.committed(write.entry().version(), content.bytes());
                         setAccess(changes.deleted() ? Access.CLOSED : this.access);

@@ -28,16 +28,10 @@ public final class KeyAdmission {
 
     private final AtomicLong storedKeys = new AtomicLong();
 
-    private final KeyFilter filter = new KeyFilter();
-
     private final ChildState state;
 
     KeyAdmission(ChildState state) {
         this.state = state;
-    }
-
-    KeyFilter filter() {
-        return this.filter;
     }
 
     /** Record how many of the journal's keys are known to be stored. */
@@ -59,16 +53,7 @@ public final class KeyAdmission {
     }
 
     private KeyLookup lookUp(StateRow row, List<UUID> ids) {
-        long stored = this.storedKeys.get();
-        if (this.filter.lacks(ids)) {
-            return new KeyLookup(stored, CompletableFuture.<@Nullable Receipt>completedFuture(null));
-        }
-        int limit = this.filter.lookedUp();
-        if (limit > 0) {
-            // If the listing fails, the lookups continue.
-            var _ = row.listKeys(limit).thenAccept((keys) -> this.filter.listed(keys, limit));
-        }
-        return new KeyLookup(stored, row.findKey(ids));
+        return new KeyLookup(this.storedKeys.get(), row.findKey(ids));
     }
 
     /** Begin to look up the key of a call that will be admitted later. */

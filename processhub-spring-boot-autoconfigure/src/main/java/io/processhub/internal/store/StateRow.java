@@ -144,11 +144,6 @@ public record StateRow(StateRows rows, ChildKey child, ChildKey key, boolean pla
         this.rows.confirmed(this.key, StateRows.stateOf(write.entry()), true);
     }
 
-    /** Read some of the stored idempotency keys, without blocking. */
-    public CompletableFuture<List<UUID>> listKeys(int limit) {
-        return this.rows.listKeys(this.key, limit);
-    }
-
     /** Look up an idempotency key under each of its possible IDs, without blocking. */
     public CompletableFuture<@Nullable Receipt> findKey(List<UUID> ids) {
         return this.rows.findKey(ids.stream().map((id) -> new KeyId(this.key, id)).toList());

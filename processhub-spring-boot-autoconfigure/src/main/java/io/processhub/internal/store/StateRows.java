@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -56,8 +55,6 @@ public final class StateRows {
 
     private final StateQueue<Lookup, Receipt> lookups = StateQueue.blocking(this::findKeys);
 
-    private final StateQueue<Listing, List<UUID>> listings = StateQueue.blocking(this::listKeys);
-
     private final StateQueue<StateQueue.Command, Entry> existenceChecks = StateQueue.blocking(this::readVersions);
 
     /** Distinguishes this member from another one that holds the same epoch. */
@@ -86,9 +83,6 @@ public final class StateRows {
     }
 
     private record Lookup(ChildKey key, List<KeyId> ids) implements StateQueue.Command {
-    }
-
-    private record Listing(ChildKey key, int limit) implements StateQueue.Command {
     }
 
     public StateRows(EntityStore entities, @Nullable TransactionalStore database, WriteMonitor monitor,
@@ -200,15 +194,6 @@ public final class StateRows {
             .findFirst()
             .ifPresent((receipt) -> found.put(lookup.key(), receipt)));
         return found;
-    }
-
-    CompletableFuture<List<UUID>> listKeys(ChildKey row, int limit) {
-        return this.listings.send(new Listing(row, limit)).thenApply(Objects::requireNonNull);
-    }
-
-    private Map<ChildKey, List<UUID>> listKeys(List<Listing> batch) {
-        return Objects.requireNonNull(this.database)
-            .listKeys(batch.stream().collect(Collectors.toMap(Listing::key, Listing::limit)));
     }
 
     /** Read a row without opening it. This method blocks. */

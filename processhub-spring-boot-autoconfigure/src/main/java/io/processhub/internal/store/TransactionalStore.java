@@ -35,9 +35,6 @@ public interface TransactionalStore {
     /** Return the keys that are stored and have not expired. */
     Map<KeyId, StateEnvelope.Receipt> findKeys(Collection<KeyId> keys);
 
-    /** Return up to the given number of each row's keys, including expired ones. */
-    Map<ChildKey, List<UUID>> listKeys(Map<ChildKey, Integer> limits);
-
     /**
      * Apply each commit atomically, sharing one transaction.
      * @return {@code false} if the condition of a commit did not hold; the other commits

@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +42,6 @@ class TransactionCostClusterTest {
     private static final String OBSERVED = "&prepareThreshold=0&socketFactory=" + Sockets.class.getName();
 
     private static final ThreadLocal<Integer> requests = ThreadLocal.withInitial(() -> 0);
-
-    private static final AtomicInteger keyLookups = new AtomicInteger();
 
     private static PostgresServer server;
 
@@ -116,32 +112,6 @@ class TransactionCostClusterTest {
     }
 
     @Test
-    void newKeyNeedsNoLookupAndStoredKeyIsStillFound() throws Refused {
-        Handle account = limited.create("durable");
-        AtomicInteger executions = new AtomicInteger();
-        String booking = script((a) -> a.book(executions.incrementAndGet()));
-        for (int round = 0; round < 2; round++) {
-            await().pollInterval(Duration.ofMillis(1)).until(() -> {
-                int before = keyLookups.get();
-                account.keyed("k" + executions.get()).transactional(booking);
-                return keyLookups.get() == before;
-            });
-            int before = keyLookups.get();
-            for (int i = 0; i < 150; i++) {
-                account.keyed("k" + executions.get()).transactional(booking);
-            }
-            assertThat(keyLookups).hasValue(before);
-            int count = executions.get();
-            for (long key = 0; key < count; key++) {
-                assertThat(account.keyed("k" + key).transactional(booking)).isEqualTo((key + 1) * (key + 2) / 2);
-            }
-            assertThat(executions).hasValue(count);
-            assertThat(keyLookups).hasValueGreaterThan(before);
-            account.move();
-        }
-    }
-
-    @Test
     void transactionDoesNotRecreateARemovedRow() throws Refused {
         for (Accounts.Script work : List.<Accounts.Script>of((a) -> a.book(2), (a) -> a.insert(2))) {
             Handle account = limited.create("durable");
@@ -198,10 +168,6 @@ class TransactionCostClusterTest {
                         @Override
                         public void write(byte[] bytes, int offset, int length) throws IOException {
                             requests.set(requests.get() + 1);
-                            if (new String(bytes, offset, length, StandardCharsets.ISO_8859_1)
-                                .contains("select id, received_at, reply")) {
-                                keyLookups.incrementAndGet();
-                            }
                             this.out.write(bytes, offset, length);
                         }
                     };

@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
@@ -166,11 +165,6 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public Map<KeyId, Receipt> findKeys(Collection<KeyId> wanted) {
         return this.executor.execute((session) -> this.keys.find(session, wanted, this.settings.clock().millis()));
-    }
-
-    @Override
-    public Map<ChildKey, List<UUID>> listKeys(Map<ChildKey, Integer> limits) {
-        return this.executor.execute((session) -> this.keys.list(session, limits));
     }
 
     @Override

@@ -3,10 +3,8 @@ package io.processhub.internal.store.jdbc;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,29 +60,6 @@ record KeyTable(String table, String hubId, Duration retention) {
                     .map((key) -> List.of(id(key.getKey()), this.hubId, key.getValue().arguments(),
                             Sql.nullable(key.getValue().reply(), Types.VARBINARY), key.getValue().receivedAt()))
                     .toList());
-    }
-
-    /** Return up to the given number of each child's keys. */
-    Map<ChildKey, List<UUID>> list(SqlSession session, Map<ChildKey, Integer> limits) throws SQLException {
-        Map<ChildKey, List<UUID>> found = new HashMap<>();
-        for (List<Map.Entry<ChildKey, Integer>> part : session.split(limits.entrySet(),
-                (child) -> 64 * child.getValue())) {
-            List<List<UUID>> keys = new ArrayList<>();
-            Sql sql = new Sql("");
-            for (Map.Entry<ChildKey, Integer> child : part) {
-                sql.add((keys.isEmpty() ? "" : " union all ") + "(select " + keys.size() + ", id from " + this.table)
-                    .add(whereChild(child.getKey()))
-                    .add(" limit " + child.getValue() + ")");
-                keys.add(new ArrayList<>());
-                found.put(child.getKey(), keys.getLast());
-            }
-            session.query(sql, (row) -> keys.get(row.getInt(1)).add(keyOf(row.getString(2))));
-        }
-        return found;
-    }
-
-    private static UUID keyOf(String id) {
-        return new UUID(HexFormat.fromHexDigitsToLong(id, 32, 48), HexFormat.fromHexDigitsToLong(id, 48, 64));
     }
 
     private Sql whereChild(ChildKey row) {

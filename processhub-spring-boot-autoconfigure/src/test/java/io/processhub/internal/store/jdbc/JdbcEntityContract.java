@@ -253,9 +253,6 @@ abstract class JdbcEntityContract extends EntityStoreContract {
             .doesNotContain(keys.getLast())
             .map(KeyId::row)
             .containsExactlyInAnyOrderElementsOf(due(store));
-        assertThat(transactions.listKeys(Map.of(ChildKey.of("a"), 1000, ChildKey.of("fenced"), 10)))
-            .hasEntrySatisfying(ChildKey.of("a"), (listed) -> assertThat(listed).contains(keys.getFirst().key()))
-            .containsEntry(ChildKey.of("fenced"), List.of());
     }
 
 }

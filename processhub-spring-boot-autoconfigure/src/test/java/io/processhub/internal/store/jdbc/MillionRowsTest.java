@@ -190,8 +190,6 @@ class MillionRowsTest {
                     .isTrue();
             }
         });
-        operations.put("list the keys of a child",
-                () -> store.listKeys(Map.of(ChildKey.of("k"), 200, ChildKey.of("l"), 200)));
         operations.put("lock and write a state in the application's transaction", () -> {
             ChildKey key = ChildKey.of("k-shared");
             entities.write(List.of(Write.between(key, null, ENTRY)));
