@@ -133,7 +133,7 @@ class TransactionCostClusterTest {
     }
 
     @Test
-    void onlyTheEpochOfAnExistingRowWaitsForTheStandby() {
+    void epochOfANewRowWaitsForTheStandby() {
         try (PostgresServer own = PostgresServer.startOrSkip()) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
             tables.createForTransactions(own.database());
@@ -144,9 +144,8 @@ class TransactionCostClusterTest {
             jdbc.execute("select pg_reload_conf()");
             await().until(() -> jdbc.queryForObject("show synchronous_standby_names", String.class).equals("absent"));
 
-            assertThat(store.raiseEpochs(Map.of(ChildKey.of("a"), 1L), 1)).hasSize(1);
             CompletableFuture<?> raised = CompletableFuture.runAsync(
-                    () -> store.raiseEpochs(Map.of(ChildKey.of("a"), 2L, ChildKey.of("b"), 2L), 1),
+                    () -> store.raiseEpochs(Map.of(ChildKey.of("a"), 1L), 1),
                     Thread::startVirtualThread);
             await().until(
                     () -> !jdbc.queryForList("select 1 from pg_stat_activity where wait_event = 'SyncRep'").isEmpty());

@@ -46,17 +46,10 @@ final class PostgresEntitySql {
     /**
      * The comparison of the keys leaves another entity's row alone if the column ignores
      * case.
-     * <p>
-     * If all rows are new, the commit does not wait for the disk or a standby. Their
-     * first writes do, and if a crash loses an empty row before then, every write to it
-     * fails.
      */
     static Sql raiseEpochs(String table, String hubId, List<ChildKey> keys, Map<ChildKey, Long> epochs, long version) {
         Object ids = keys.stream().map(ChildKey::value).toArray(String[]::new);
-        return new Sql(CACHED_PLAN
-                + "select where case when exists (select from unnest(?::text[]) s (child_key), lateral (select from "
-                + table + " t where t.hub_id = ? and t.child_key = s.child_key limit 1) found) then false"
-                + " else set_config('synchronous_commit', 'off', true) is null end; ", ids, hubId)
+        return new Sql(CACHED_PLAN)
             .add("insert into " + table + " as e (hub_id, child_key, epoch, version) select ?, child_key, epoch, ?"
                     + " from unnest(?::text[], ?::bigint[]) s (child_key, epoch) on conflict (hub_id, child_key)"
                     + " do update set epoch = excluded.epoch, version = excluded.version where e.epoch < excluded.epoch"
