@@ -2,12 +2,14 @@ package io.processhub.starter;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
+import io.processhub.internal.runtime.HubStartException;
 import io.processhub.runtime.RegistryStore;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PostgresServer;
@@ -29,6 +31,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests applications that create the durability tables themselves at startup. */
 @Tag("long")
@@ -72,6 +75,25 @@ class DurableTablesTest {
         try (MySqlServer server = MySqlServer.startOrSkip()) {
             migrate("mysql", server.url());
         }
+    }
+
+    /** Flyway then ignores the callbacks in its other locations. */
+    @Test
+    void callbackLocationsMustIncludeTheCallback() {
+        String callback = "classpath:io/processhub/flyway/{vendor}";
+        Consumer<String> start = (callbacks) -> ClusterTestKit.of(Application.class)
+            .properties("spring.flyway.enabled=true", "spring.main.web-application-type=none",
+                    "eureka.client.enabled=false", "spring.datasource.url=jdbc:h2:mem:callbacks;DB_CLOSE_DELAY=-1",
+                    "spring.flyway.locations=classpath:db/application," + callback,
+                    "spring.flyway.callback-locations=" + callbacks, "processhub.preset=database",
+                    "processhub.durability.initialize-schema=never")
+            .start(1)
+            .close();
+
+        assertThatThrownBy(() -> start.accept("classpath:db/application")).rootCause()
+            .isInstanceOfSatisfying(HubStartException.class,
+                    (ex) -> assertThat(ex.action()).contains("spring.flyway.callback-locations"));
+        start.accept("classpath:db/application," + callback);
     }
 
     /** Liquibase finds most of the tables that Flyway has created, as in an upgrade. */

@@ -84,8 +84,9 @@ record ClusterSchema(DataSource database, DurableTables tables) {
             String vendor = dialect.name().toLowerCase(Locale.ROOT);
             String script = "io/processhub/schema/" + vendor + "/R__processhub.sql";
             String action = this.tables.prefix().equalsIgnoreCase(DurableTables.PREFIX)
-                    ? "Add classpath:io/processhub/flyway/" + vendor + " to spring.flyway.locations, or run " + script
-                            + " as a Liquibase sqlFile."
+                    ? "Add classpath:io/processhub/flyway/" + vendor
+                            + " to spring.flyway.callback-locations if that is set, and otherwise to spring.flyway.locations. With Liquibase, run "
+                            + script + " as an sqlFile."
                     : "The scripts for Flyway and Liquibase ignore processhub.durability.table-prefix. Copy " + script
                             + " into a migration of your own, and change its names or schema.";
             throw new HubStartException("The database lacks the tables " + missing + ", or its user may not read them.",
