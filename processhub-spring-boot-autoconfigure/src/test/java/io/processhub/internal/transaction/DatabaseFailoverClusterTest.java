@@ -6,8 +6,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -23,6 +25,8 @@ import io.processhub.HubScheduled;
 import io.processhub.StateLostEvent;
 import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Account;
 import io.processhub.internal.transaction.Accounts.Entries;
@@ -32,11 +36,15 @@ import io.processhub.support.MariaDbServer;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PgBouncer;
 import io.processhub.support.PostgresServer;
+import io.processhub.test.FreePorts;
+import io.processhub.test.TestMember;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -265,6 +273,89 @@ class DatabaseFailoverClusterTest {
                 cluster.jdbc().queryForList("select child from ledger where amount = ?", String.class, amount))
             .hasSize(6));
         assertThat(requests).hasValue(6);
+    }
+
+    /**
+     * The members keep running, with everything that they remember about the database. An
+     * upgrade leads from the system's version to the one under test.
+     */
+    @ParameterizedTest
+    @Tag("long")
+    @ValueSource(strings = { "switchover", "pg_upgrade", "dump and restore", "logical replication" })
+    void moveToAnotherServerLosesAndDelaysNothing(String method, CapturedOutput output) throws Exception {
+        try (PostgresServer source = PostgresServer.startSystemVersionOrSkip();
+                PostgresServer target = method.equals("switchover") ? source.startReplica(false)
+                        : PostgresServer.startOrSkip();
+                DatabaseEndpoint endpoint = new DatabaseEndpoint(source.url());
+                AccountCluster cluster = new AccountCluster(endpoint.url() + IDLE_TIMEOUT,
+                        "processhub.partition-tolerance.strategy=database")) {
+            Queue<StateLostEvent> losses = cluster.recordLosses();
+            cluster.jdbc().execute("alter table PROCESSHUB_MESSAGE alter seq restart with 1000000");
+            Handle account = cluster.create("durable");
+            Handle receiver = cluster.create("durable");
+            String repeated = script((a) -> a.book(1));
+            account.keyed("repeated").transactional(repeated);
+            book(account, 2);
+            cluster.hub().send(receiver.message((a) -> a.add(-1)).after(Duration.ofHours(1)));
+            behindSnapshot(cluster, source, () -> deliverSingly(cluster, receiver));
+            // The members begin to start the remaining ranges.
+            List<Handle> empty = Stream.generate(() -> cluster.create("durable")).limit(160).toList();
+            empty.forEach((other) -> other.call().amounts());
+
+            endpoint.switchTo("jdbc:postgresql://127.0.0.1:" + FreePorts.first(1));
+            new JdbcTemplate(source.database()).execute("select pg_terminate_backend(pid) from pg_stat_activity"
+                    + " where backend_type = 'client backend' and pid <> pg_backend_pid()");
+            switch (method) {
+                case "switchover" -> {
+                    source.shutDown();
+                    target.promote();
+                }
+                case "pg_upgrade" -> target.upgradeFrom(source);
+                case "dump and restore" -> target.restoreDumpOf(source);
+                default -> target.subscribeTo(source);
+            }
+            endpoint.switchTo(target.url());
+
+            book(account, 3);
+            assertThat(account.keyed("repeated").transactional(repeated)).isOne();
+            empty.subList(150, 160).forEach((other) -> book(other, 1));
+            behindSnapshot(cluster, target, () -> {
+                cluster.clock().advance(Duration.ofHours(1));
+                await().until(() -> receiver.call().amounts().contains(-1L));
+                deliverSingly(cluster, receiver);
+            });
+            // Logical replication copies no sequences.
+            assertThat(output.getAll().contains("select setval(")).isEqualTo(method.equals("logical replication"));
+            account.assertBooked(1L, 2L, 3L);
+            await().until(() -> EntityRanges.allOf("durable")
+                .stream()
+                .allMatch((range) -> cluster.bean(LocalHub.class).ownership().registry().find(range).isPresent()));
+            assertThat(losses).isEmpty();
+        }
+    }
+
+    private static void behindSnapshot(AccountCluster cluster, PostgresServer server, Runnable action) {
+        try (SingleConnectionDataSource backup = new SingleConnectionDataSource(server.url(), true)) {
+            new JdbcTemplate(backup).execute("begin isolation level repeatable read; select 1");
+            for (TestMember member : cluster.kit().members()) {
+                MessageStore messages = member.bean(LocalHub.class).messages().requireDatabase().messages();
+                await().atMost(Duration.ofMinutes(2)).until(() -> messages.longSnapshot() != null);
+            }
+            action.run();
+        }
+    }
+
+    /** Deliver messages while the floors rise, each sooner than a floor expires. */
+    private static void deliverSingly(AccountCluster cluster, Handle receiver) {
+        await().during(Duration.ofSeconds(4)).untilAsserted(() -> {
+            CompletableFuture<Boolean> delivered = new CompletableFuture<>();
+            cluster.hub().send(receiver.message((_) -> {
+                // The next read then finds an empty inbox, and is due to raise its floor.
+                await().during(Duration.ofMillis(600)).until(() -> true);
+                delivered.complete(true);
+            }));
+            delivered.get(20, TimeUnit.SECONDS);
+        });
     }
 
     private static void book(Handle account, long amount) {

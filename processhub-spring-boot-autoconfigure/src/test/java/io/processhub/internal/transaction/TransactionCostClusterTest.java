@@ -144,9 +144,8 @@ class TransactionCostClusterTest {
             jdbc.execute("select pg_reload_conf()");
             await().until(() -> jdbc.queryForObject("show synchronous_standby_names", String.class).equals("absent"));
 
-            CompletableFuture<?> raised = CompletableFuture.runAsync(
-                    () -> store.raiseEpochs(Map.of(ChildKey.of("a"), 1L), 1),
-                    Thread::startVirtualThread);
+            CompletableFuture<?> raised = CompletableFuture
+                .runAsync(() -> store.raiseEpochs(Map.of(ChildKey.of("a"), 1L), 1), Thread::startVirtualThread);
             await().until(
                     () -> !jdbc.queryForList("select 1 from pg_stat_activity where wait_event = 'SyncRep'").isEmpty());
             jdbc.execute("alter system reset synchronous_standby_names");

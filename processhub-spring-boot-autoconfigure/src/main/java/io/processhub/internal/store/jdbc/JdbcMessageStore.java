@@ -465,7 +465,6 @@ final class JdbcMessageStore implements MessageStore {
             query(session, sql, (row) -> Map.entry(row.getLong("seq"), read(row)))
                 .forEach((row) -> bySequence.put(row.getKey(), row.getValue()));
         }
-        bySequence.keySet().forEach(this.horizon::seen);
         return bySequence.values()
             .stream()
             .sorted(Comparator.comparingLong(StoredMessage::dueAt))
@@ -537,7 +536,7 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public List<Due> findDue(long now, Due after, int limit) {
-        List<Due> due = this.executor.execute((session) -> {
+        return this.executor.execute((session) -> {
             long start = after.equals(Due.START) ? startOfPending(session, now) : after.readyAt();
             return query(session,
                     new Sql("select receiver, ready_at, seq, retry_at from " + this.table
@@ -545,8 +544,6 @@ final class JdbcMessageStore implements MessageStore {
                         .add(pageAfter(session, start, after.sequence(), limit)),
                     (row) -> new Due(ChildKey.of(row.getString(1)), row.getLong(2), row.getLong(3), row.getLong(4)));
         });
-        due.forEach((message) -> this.horizon.seen(message.sequence()));
-        return due;
     }
 
     private long startOfPending(SqlSession session, long now) throws SQLException {

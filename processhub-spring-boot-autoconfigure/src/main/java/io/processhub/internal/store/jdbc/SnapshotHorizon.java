@@ -7,21 +7,26 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.UUID;
 
+import io.processhub.internal.logging.EscapingLogger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Observes whether PostgreSQL has to keep deleted rows for a long snapshot, and which
  * sequence numbers of messages can no longer appear. It needs no privileges.
  * <p>
  * A writer locks the table before it draws a number, and keeps the lock until its commit
- * is visible. Once all transactions that held that lock after a number was seen have
- * ended, no smaller number can commit. A backup or report holds no such lock.
+ * is visible. Once all transactions that held that lock after this class drew a number
+ * have ended, no smaller number can commit. A backup or report holds no such lock. The
+ * number of a stored row would prove nothing, because it may come from another server.
  * <p>
  * One thread checks, and any may read.
  */
 final class SnapshotHorizon {
+
+    private static final Logger log = EscapingLogger.of(SnapshotHorizon.class);
 
     /** Ordinary transactions are shorter. */
     private static final long LONG = Duration.ofSeconds(2).toNanos();
@@ -54,8 +59,6 @@ final class SnapshotHorizon {
     /** When each transaction ID that the oldest snapshot cannot see was first reached. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    private final AtomicLong seen = new AtomicLong();
-
     private String server = "";
 
     private long candidate;
@@ -83,11 +86,6 @@ final class SnapshotHorizon {
         this.table = table;
     }
 
-    /** Record the sequence number of a row that has been read. */
-    void seen(long sequence) {
-        this.seen.accumulateAndGet(sequence, Math::max);
-    }
-
     /** Return the long snapshot, if a recent check has found one. */
     @Nullable Held held() {
         Held current = this.held;
@@ -103,6 +101,8 @@ final class SnapshotHorizon {
         if (!oldest.server().equals(this.server)) {
             this.server = oldest.server();
             this.samples.clear();
+            this.held = null;
+            reportOutdatedSequence(session);
         }
         this.samples.removeIf((sample) -> sample.nextTransaction() <= oldest.nextTransaction() - oldest.age());
         if (oldest.age() > 0 && this.samples.size() < MAX_SAMPLES) {
@@ -110,20 +110,46 @@ final class SnapshotHorizon {
         }
         if (this.samples.isEmpty() || now - this.samples.getFirst().time() < LONG) {
             this.held = null;
-            this.awaitedWriters = List.of();
-            this.candidate = 0;
-            // After a restore or failover, an earlier number may be drawn again.
-            this.seen.updateAndGet((known) -> (this.samples.size() > 1) ? known : 0);
             return;
         }
-        Held before = this.held;
+        long next = draw(session);
+        // A crash or an administrator can set the sequence back.
+        Held before = (next > this.candidate) ? this.held : null;
+        if (before == null) {
+            this.awaitedWriters = List.of();
+            this.candidate = 0;
+        }
         this.held = new Held(Objects.toString(oldest.holder()), this.samples.getFirst().time(), now,
-                settle(session, (before != null) ? before.settled() : 0),
+                settle(session, next, (before != null) ? before.settled() : 0),
                 (before != null) ? before.floors() : new MessageFloors(this.table));
     }
 
-    private long settle(SqlSession session, long settled) throws SQLException {
-        long next = this.seen.get();
+    /** Unlike {@code nextval}, an insert needs no privilege on the sequence. */
+    private long draw(SqlSession session) throws SQLException {
+        String sql = """
+                set local synchronous_commit = off; savepoint draw;
+                insert into %s (slot, id, hub_id, sender, receiver, method, args, context, status, attempts, sent_at, queue,
+                    ready_at, due_at, retry_at, poll_at)
+                values (?, '', '', '', '', '', '', '', '', 0, 0, '', 0, 0, 0, 0) returning seq;
+                rollback to savepoint draw"""
+            .formatted(this.table);
+        return session.query(new Sql(sql, UUID.randomUUID().toString()), (row) -> row.getLong(1)).getFirst();
+    }
+
+    private void reportOutdatedSequence(SqlSession session) throws SQLException {
+        long stored = session
+            .query(new Sql("select max(seq) from (select seq from " + this.table + " limit 1000) sample"),
+                    (row) -> row.getLong(1))
+            .getFirst();
+        if (stored > 0 && draw(session) <= stored) {
+            log.error(
+                    "The sequence of the table {} is behind its rows, as it is after logical replication. New messages can"
+                            + " overtake the stored ones. Repair it with: select setval(pg_get_serial_sequence('{}', 'seq'), max(seq)) from {};",
+                    this.table, this.table, this.table);
+        }
+    }
+
+    private long settle(SqlSession session, long next, long settled) throws SQLException {
         List<String> writers = session.query(new Sql(WRITERS, this.table), (row) -> row.getString(1));
         // A transaction changes its name when it is prepared.
         if (writers.contains("") || !Collections.disjoint(writers, this.awaitedWriters)) {
