@@ -281,11 +281,14 @@ class DatabaseFailoverClusterTest {
      */
     @ParameterizedTest
     @Tag("long")
-    @ValueSource(strings = { "switchover", "pg_upgrade", "dump and restore", "logical replication" })
-    void moveToAnotherServerLosesAndDelaysNothing(String method, CapturedOutput output) throws Exception {
+    @ValueSource(strings = { "restore", "switchover", "pg_upgrade", "dump and restore", "logical replication" })
+    void maintenanceLosesAndDelaysNothing(String method, CapturedOutput output) throws Exception {
         try (PostgresServer source = PostgresServer.startSystemVersionOrSkip();
-                PostgresServer target = method.equals("switchover") ? source.startReplica(false)
-                        : PostgresServer.startOrSkip();
+                PostgresServer target = switch (method) {
+                    case "restore" -> source;
+                    case "switchover" -> source.startReplica(false);
+                    default -> PostgresServer.startOrSkip();
+                };
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(source.url());
                 AccountCluster cluster = new AccountCluster(endpoint.url() + IDLE_TIMEOUT,
                         "processhub.partition-tolerance.strategy=database")) {
@@ -306,6 +309,10 @@ class DatabaseFailoverClusterTest {
             new JdbcTemplate(source.database()).execute("select pg_terminate_backend(pid) from pg_stat_activity"
                     + " where backend_type = 'client backend' and pid <> pg_backend_pid()");
             switch (method) {
+                case "restore" -> {
+                    source.backUp();
+                    source.restore();
+                }
                 case "switchover" -> {
                     source.shutDown();
                     target.promote();
