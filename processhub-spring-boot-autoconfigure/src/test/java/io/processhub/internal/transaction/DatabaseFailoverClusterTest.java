@@ -72,6 +72,9 @@ class DatabaseFailoverClusterTest {
 
     private static final String POOL = "spring.datasource.hikari.maximum-pool-size=8";
 
+    /** The statement of the manual. */
+    private static final String REPAIR = "select setval(pg_get_serial_sequence('PROCESSHUB_MESSAGE', 'seq'), max(seq)) from PROCESSHUB_MESSAGE;";
+
     private static final String CLOSING = "Closing its connection";
 
     @Test
@@ -332,7 +335,8 @@ class DatabaseFailoverClusterTest {
                 deliverSingly(cluster, receiver);
             });
             // Logical replication copies no sequences.
-            assertThat(output.getAll().contains("select setval(")).isEqualTo(method.equals("logical replication"));
+            assertThat(output.getAll().contains(REPAIR)).isEqualTo(method.equals("logical replication"));
+            cluster.jdbc().execute(REPAIR);
             account.assertBooked(1L, 2L, 3L);
             await().until(() -> EntityRanges.allOf("durable")
                 .stream()
