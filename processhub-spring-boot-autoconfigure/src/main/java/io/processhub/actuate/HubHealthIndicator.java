@@ -186,6 +186,12 @@ public final class HubHealthIndicator implements HealthIndicator {
         if (!quorum.held()) {
             health = Health.outOfService().withDetail(REASON, noQuorumReason(quorum));
         }
+        else if (this.hub instanceof LocalHub local && local.isCutOff()) {
+            health = Health.outOfService()
+                .withDetail(REASON,
+                        "this member's children are suspended, because another member does not respond and the"
+                                + " database commits too slowly or not at all. Check that this member reaches the primary server.");
+        }
         else if (unhealthy.isFailing(this.failingShare)) {
             health = Health.outOfService().withDetail(REASON, unhealthy.failing());
         }

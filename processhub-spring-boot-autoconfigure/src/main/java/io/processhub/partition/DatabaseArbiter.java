@@ -7,11 +7,11 @@ import io.processhub.PartitionToleranceStrategy;
 
 /**
  * {@link PartitionToleranceStrategy} that uses a database as arbiter. The database holds
- * the list of voters. A voter renews its lease by reading that list, or else from all
- * other voters. If a network partition outlasts
- * {@code processhub.cluster.silence-timeout}, each side tries to remove the other side
- * from that list. The side that succeeds first continues, and the other side stops its
- * children. The strategy works with any number of members, including one or two.
+ * the list of voters. A voter renews its lease from all voters, or else by a commit to
+ * that list. If a network partition outlasts {@code processhub.cluster.silence-timeout},
+ * each side tries to remove the other side from that list. The side that succeeds first
+ * continues, and the other side stops its children. The strategy works with any number of
+ * members, including one or two.
  * <p>
  * <strong>Warning:</strong> if the database loses its most recent writes, for example in
  * a failover to an asynchronous replica, both sides of a partition may continue. Use

@@ -113,6 +113,41 @@ public final class MariaDbServer implements AutoCloseable {
         return "jdbc:mariadb://127.0.0.1:" + this.port + "/hub?user=root";
     }
 
+    /** Return the URL of a user who, unlike root, cannot write to a read-only server. */
+    public String unprivilegedUrl() {
+        jdbc().batchUpdate("create user if not exists app@localhost", "grant all on hub.* to app@localhost");
+        return url().replace("user=root", "user=app");
+    }
+
+    /**
+     * Start a replica of this server, which needs a binary log and an ID other than 1.
+     */
+    public MariaDbServer startReplica() {
+        MariaDbServer replica = new MariaDbServer(List.of("--read-only"));
+        replica.jdbc("")
+            .batchUpdate("set global gtid_slave_pos = ''",
+                    "change master to master_host = '127.0.0.1', master_user = 'root', master_use_gtid = slave_pos, master_port = "
+                            + this.port,
+                    "start slave");
+        return replica;
+    }
+
+    /** Make the primary read-only, and this replica writable once it has every commit. */
+    public void takeOverFrom(MariaDbServer primary) {
+        primary.jdbc().execute("set global read_only = on");
+        String position = primary.jdbc().queryForObject("select @@gtid_binlog_pos", String.class);
+        await().until(() -> position.equals(jdbc("").queryForObject("select @@gtid_slave_pos", String.class)));
+        jdbc().batchUpdate("stop slave", "set global read_only = off");
+    }
+
+    private JdbcTemplate jdbc() {
+        return jdbc("hub");
+    }
+
+    private JdbcTemplate jdbc(String database) {
+        return new JdbcTemplate(database("mariadb", database));
+    }
+
     /** Kill the server to simulate a crash. */
     public void kill() {
         this.server.kill();

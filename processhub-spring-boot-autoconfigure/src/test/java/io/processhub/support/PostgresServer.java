@@ -83,7 +83,7 @@ public final class PostgresServer implements AutoCloseable {
         return command;
     }
 
-    private void configure(String setting) {
+    public void configure(String setting) {
         new JdbcTemplate(database()).execute("alter system set " + setting);
         new JdbcTemplate(database()).execute("select pg_reload_conf()");
     }
@@ -114,6 +114,19 @@ public final class PostgresServer implements AutoCloseable {
 
     public void promote() {
         awaitTrue("select pg_promote()");
+    }
+
+    /** Stop this server, promote its standby, and return as that one's standby. */
+    public void switchOverTo(PostgresServer standby) throws IOException {
+        new JdbcTemplate(database())
+            .execute("alter system set primary_conninfo = 'host=127.0.0.1 user=test port=" + standby.port + "'");
+        DatabaseProcess.run(DatabaseProcess.commandAs("postgres", "pg_ctl", "kill", "INT",
+                Files.readAllLines(Path.of(data(), "postmaster.pid")).getFirst()));
+        await().until(() -> Files.notExists(Path.of(data(), "postmaster.pid")));
+        kill();
+        standby.promote();
+        Files.createFile(Path.of(data(), "standby.signal"));
+        restart();
     }
 
     public void backUp() throws IOException {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Quorum;
+import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageLimits;
@@ -66,9 +67,9 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         List<Warning> warnings = warnings(hub, operated.tls());
         operated.clusterProblems()
             .get()
-            .values()
-            .forEach((problem) -> warnings
-                .add(new Warning("Other instances run outside this cluster", problem.toString())));
+            .forEach((detail, problem) -> warnings
+                .add(new Warning(detail.equals(HubParts.PRIMARY) ? "The database is not the primary"
+                        : "Other instances run outside this cluster", problem.toString())));
         List<MemberRow> rows = new ArrayList<>();
         for (Member member : members) {
             rows.add(new MemberRow(member.id().value(), member.labels().getOrDefault(Member.NAME_LABEL, member.name()),

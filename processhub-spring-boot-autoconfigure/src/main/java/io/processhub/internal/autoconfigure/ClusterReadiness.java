@@ -91,8 +91,10 @@ final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener
         this.context.getBeanProvider(ApplicationAvailability.class)
             .ifUnique((availability) -> executor.scheduleWithFixedDelay(() -> {
                 boolean lacksQuorum = hubs.stream().anyMatch((hub) -> hub.isAlive() && !hub.quorum().held());
-                update(lacksQuorum && (members.problem() != null || members.hasOutsiders()
-                        || hubs.stream().anyMatch(LocalHub::isMerging)), availability);
+                update(hubs.stream().anyMatch((hub) -> hub.isAlive() && hub.isCutOff())
+                        || lacksQuorum && (members.problem() != null || members.hasOutsiders()
+                                || hubs.stream().anyMatch(LocalHub::isMerging)),
+                        availability);
             }, 1, 1, TimeUnit.SECONDS));
     }
 

@@ -15,6 +15,7 @@ import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.store.jdbc.JdbcArbiter;
+import io.processhub.internal.store.jdbc.PrimaryServer;
 import io.processhub.internal.store.jdbc.SchemaCheck;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,7 +78,7 @@ public final class DatabaseArbitration {
             DurableTables tables = PropertyValidation.under(DurableDatabase.PREFIX, properties::toTables);
             boolean answers = prepare(properties, tables, database);
             DataSource connections = HubDataSources.forArbiter(database, tables, answers);
-            return new JdbcArbiter(connections, tables,
+            return new JdbcArbiter(connections, PrimaryServer.of(database), tables,
                     TestRows.idForArbiter(settings.hubId(), database, tables, beans),
                     PropertyValidation.under(DurableDatabase.PREFIX, properties::checkedTimeLimit),
                     connections != database);

@@ -61,6 +61,7 @@ import io.processhub.internal.store.StateStore;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.CustomStores;
 import io.processhub.internal.store.jdbc.JdbcPresenceTable;
+import io.processhub.internal.store.jdbc.PrimaryServer;
 import io.processhub.internal.store.jdbc.SqlExecutor;
 import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.type.SpringChildTypes;
@@ -476,6 +477,7 @@ public final class HubBeans {
         Optional<DatabaseDirectory> directory = Optional.ofNullable(shared(DatabaseMembership.class).directory());
         Optional<OtherClusterDetector> detector = (isDurable() && !hasCustomStore())
                 ? Optional.of(get(OtherClusterDetector.class)) : Optional.empty();
+        Optional<PrimaryServer> primary = detector.map((_) -> PrimaryServer.of(get(DurableDatabase.class).source()));
         return new HubParts(get(HubConfigSummary.class), get(LocalHub.class), get(ProcessHubTemplate.class),
                 get(HubLifecycle.class), get(SpringChildTypes.class), () -> {
                     Map<String, Object> problems = new LinkedHashMap<>();
@@ -483,6 +485,7 @@ public final class HubBeans {
                         .ifPresent((problem) -> problems.put("unreachableMembers", problem));
                     detector.map(OtherClusterDetector::problem)
                         .ifPresent((problem) -> problems.put("otherCluster", problem));
+                    primary.map(PrimaryServer::problem).ifPresent((problem) -> problems.put(HubParts.PRIMARY, problem));
                     return problems;
                 });
     }

@@ -14,6 +14,7 @@ import io.processhub.durability.ProcessHubDataSource;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.store.jdbc.HubConnectionPool;
+import io.processhub.internal.store.jdbc.PrimaryServer;
 import io.processhub.internal.store.jdbc.SharedPool;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -132,7 +133,9 @@ final class HubDataSources {
     static DataSource forStores(DataSource source, int size, boolean dedicated, DurableTables tables,
             boolean reachable) {
         if (source instanceof EmbeddedDatabase || UNPOOLED.contains(source.getClass().getName())) {
-            return (size > 0) ? new HubConnectionPool(source, () -> source, size, MAX_LIFETIME) : source;
+            return (size > 0)
+                    ? new HubConnectionPool(source, PrimaryServer.of(source), () -> source, size, MAX_LIFETIME)
+                    : source;
         }
         String name = source.getClass().getName();
         try {

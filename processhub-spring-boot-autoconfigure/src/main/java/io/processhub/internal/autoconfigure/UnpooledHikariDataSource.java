@@ -19,6 +19,7 @@ import com.zaxxer.hikari.util.Credentials;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.store.jdbc.DatabaseIdentity;
 import io.processhub.internal.store.jdbc.HubConnectionPool;
+import io.processhub.internal.store.jdbc.PrimaryServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -90,7 +91,7 @@ final class UnpooledHikariDataSource extends AbstractDataSource {
      */
     HubConnectionPool pool(int size, Duration maxLifetime) throws SQLException {
         long configured = this.application.unwrap(HikariDataSource.class).getMaxLifetime();
-        return new HubConnectionPool(this, () -> {
+        return new HubConnectionPool(this, PrimaryServer.of(this.application), () -> {
             HikariDataSource pool = this.application.unwrap(HikariDataSource.class);
             return Arrays.<@Nullable Object>asList(pool, pool.getCredentials().getUsername(), pool.getCatalog());
         }, size, (configured > 0) ? Duration.ofMillis(configured) : maxLifetime);

@@ -112,7 +112,7 @@ public final class LeaseDeadline {
         return this.required && now - this.member.end > time.toNanos();
     }
 
-    boolean isExpired() {
+    public boolean isExpired() {
         return this.required && System.nanoTime() - this.member.end >= 0;
     }
 
@@ -131,7 +131,7 @@ public final class LeaseDeadline {
      * interrupt
      * @return whether the lease is valid
      */
-    boolean await(BooleanSupplier undecided) {
+    public boolean await(BooleanSupplier undecided) {
         // The member stops its children three leases after that timeout. Allow as much
         // again for a delay of the event loop.
         return this.member.await(this.removalTimeout.plus(this.renewalTimeout.multipliedBy(6)), undecided);

@@ -22,6 +22,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.MembershipHandshake;
 import io.processhub.internal.registry.Registry;
 import io.processhub.internal.registry.RegistryView;
@@ -227,6 +228,16 @@ public final class HubCoordinator {
      */
     public boolean isAwaitingAbsentVoters() {
         return this.parts.quorum.status().isAwaitingAbsentVoters();
+    }
+
+    /** See {@link QuorumStatus#mayBeReplaced()}. */
+    public boolean mayBeReplaced() {
+        return this.parts.quorum.status().mayBeReplaced();
+    }
+
+    /** See {@link QuorumStatus#isCutOff()}. */
+    public boolean isCutOff() {
+        return this.parts.quorum.status().isCutOff();
     }
 
     /**

@@ -81,6 +81,16 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
     }
 
     @Override
+    public boolean mayBeReplaced() {
+        return this.coordinator.mayBeReplaced() && !hasEnded();
+    }
+
+    @Override
+    public boolean isCutOff() {
+        return this.coordinator.isCutOff() && !hasEnded();
+    }
+
+    @Override
     public boolean isRejoining(long nanoTime) {
         return this.loop.isRejoining(nanoTime);
     }

@@ -15,9 +15,12 @@ import io.processhub.internal.type.ChildTypes;
  * @param lifecycle starts and stops the hub
  * @param types the child types available on this member
  * @param clusterProblems describes the members that use the database but are outside this
- * cluster, by health detail
+ * cluster, and a database that is not the primary, by health detail
  */
 public record HubParts(HubConfigSummary configSummary, LocalHub hub, ProcessHubOperations operations,
         HubLifecycle lifecycle, ChildTypes types, Supplier<Map<String, Object>> clusterProblems) {
+
+    /** The health detail that reports a database that is not the primary. */
+    public static final String PRIMARY = "primary";
 
 }

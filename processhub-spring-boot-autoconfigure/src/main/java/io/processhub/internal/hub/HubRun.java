@@ -9,6 +9,7 @@ import io.processhub.HubNotRunningException;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import io.processhub.ProcessHubException;
 import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.logging.EscapingLogger;
@@ -144,6 +145,26 @@ final class HubRun {
     Control requireControl() {
         gate().requireWorker();
         return control().orElseThrow();
+    }
+
+    /**
+     * Return whether this member's database may be a former primary with outdated states.
+     */
+    boolean doubtsDatabase() {
+        return view().mayBeReplaced() && gate().isListening() && this.member.lease().isExpired();
+    }
+
+    /**
+     * Wait, as a call would, until this member can trust its database.
+     * @throws ProcessHubException if it loses its quorum instead
+     */
+    void awaitTrustedDatabase() {
+        if (doubtsDatabase() && !this.member.lease().await(() -> doubtsDatabase() && view().quorum().held())
+                && doubtsDatabase()) {
+            throw new ProcessHubException(
+                    "The stored state cannot be read on this member. It has neither the votes of all members"
+                            + " nor a recent commit, so its database may be a former primary.");
+        }
     }
 
     Vitals vitals() {

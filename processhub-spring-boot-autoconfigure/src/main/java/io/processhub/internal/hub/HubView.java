@@ -53,6 +53,16 @@ interface HubView {
         return false;
     }
 
+    /** Return whether this member needs a valid lease to trust its database. */
+    default boolean mayBeReplaced() {
+        return false;
+    }
+
+    /** Return whether this voter has neither all votes nor a commit of the arbiter. */
+    default boolean isCutOff() {
+        return false;
+    }
+
     /** Return whether this view may be outdated after a pause. */
     default boolean isRejoining(long nanoTime) {
         return false;

@@ -108,7 +108,7 @@ public final class LocalHub implements Hub {
         this.cluster = cluster;
         this.types = types;
         this.states = states.store();
-        this.reader = new StateReader(states, types);
+        this.reader = new StateReader(states, types, () -> run().awaitTrustedDatabase());
         this.watches = new Watches(this.reader, (key) -> run().view().records().find(key),
                 (key) -> childLookups().confirm(key), this::canRead,
                 (key) -> run().calling().notifications().interestChanged(key));
@@ -126,7 +126,7 @@ public final class LocalHub implements Hub {
     private boolean canRead(ChildKey key) {
         HubRun current = this.run;
         HubView view = current.view();
-        return view.hasRegistry()
+        return view.hasRegistry() && !current.doubtsDatabase()
                 && (view.quorum().held() || view.hasEnded() || !current.gate().isListening() || EntityKeys.isEntity(key)
                         && isEntityType(EntityKeys.type(key)) && this.states.isDurable(EntityKeys.type(key)));
     }
@@ -432,6 +432,7 @@ public final class LocalHub implements Hub {
     public CompletableFuture<byte @Nullable []> storedState(ChildRecord row) {
         long startId = ChildTraits.of(row.key()).stateStartId(row.startId());
         return CompletableFuture.<byte @Nullable []>supplyAsync(() -> {
+            run().awaitTrustedDatabase();
             StoredState stored = this.states.forType(row.spec().type()).peek(row.key());
             return (stored != null && stored.startId() == startId) ? stored.bytes() : null;
         }, Threads.virtual("processhub-state-reader")::start);
@@ -545,6 +546,11 @@ public final class LocalHub implements Hub {
      */
     public boolean isAwaitingAbsentVoters() {
         return this.run.view().isAwaitingAbsentVoters();
+    }
+
+    /** Return whether this voter has neither all votes nor a commit of the arbiter. */
+    public boolean isCutOff() {
+        return this.run.view().isCutOff();
     }
 
     /** Make a thread's requests wait for those voters, or pass {@code null} for none. */

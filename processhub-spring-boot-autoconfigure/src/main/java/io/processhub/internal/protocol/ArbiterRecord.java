@@ -11,13 +11,24 @@ import java.time.Instant;
  * @param seen whether a voter has confirmed this record since it was written; if so, no
  * member can still act under the previous record
  * @param confirmedAt when the record was written or last confirmed, on the arbiter's
- * clock; every confirmation changes this value
+ * clock; every write changes this value
  * @param readAt when the record was read, on the arbiter's clock, which may have been
  * adjusted since {@code confirmedAt}
  * @param timeout how long after the last write all leases expire unless the record is
  * confirmed again, or zero if the strategy's outage time applies
+ * @param committed whether the request that returned the record has also written it, and
+ * the arbiter has acknowledged that commit
  */
-public record ArbiterRecord(VoterSet voterSet, boolean seen, Instant confirmedAt, Instant readAt, Duration timeout) {
+public record ArbiterRecord(VoterSet voterSet, boolean seen, Instant confirmedAt, Instant readAt, Duration timeout,
+        boolean committed) {
+
+    /**
+     * Return whether some member has committed this record. Otherwise it may exist only
+     * on a former primary, which shows writes that no standby has received.
+     */
+    public boolean isProven() {
+        return this.seen || this.committed;
+    }
 
     /** Return the record's number, which increases each time the record is replaced. */
     public long number() {

@@ -278,8 +278,8 @@ public sealed interface CoordinatorInput {
     /**
      * The outcome of {@link Effect.ReadArbiter}.
      *
-     * @param arbiterRecord the current record, or {@code null} if there is none, the read
-     * failed, or the server is a replica
+     * @param arbiterRecord the current record, or {@code null} if there is none or the
+     * read failed
      */
     record ArbiterRead(@Nullable ArbiterRecord arbiterRecord) implements CoordinatorInput {
 

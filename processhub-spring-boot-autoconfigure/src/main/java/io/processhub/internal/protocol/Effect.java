@@ -49,7 +49,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Read, confirm or replace the arbiter's record. Results in
+     * Read, touch, confirm or replace the arbiter's record. Results in
      * {@link CoordinatorInput.ArbiterResponse}.
      *
      * @param number the number of the record to confirm or replace, 0 if there is no
@@ -59,12 +59,22 @@ public sealed interface Effect {
      * @param confirmedAt replace the record only if its
      * {@link ArbiterRecord#confirmedAt()} still has this value; {@code null} to replace
      * it regardless
+     * @param touches whether to only add 1 ms to the record's timestamp. That is a
+     * commit, but neither confirms the record nor changes its timeout.
      */
-    record CallArbiter(long number, @Nullable VoterSet next, Duration timeout,
-            @Nullable Instant confirmedAt) implements Effect {
+    record CallArbiter(long number, @Nullable VoterSet next, Duration timeout, @Nullable Instant confirmedAt,
+            boolean touches) implements Effect {
+
+        public CallArbiter(long number, @Nullable VoterSet next, Duration timeout, @Nullable Instant confirmedAt) {
+            this(number, next, timeout, confirmedAt, false);
+        }
 
         public CallArbiter(long number, @Nullable VoterSet next, Duration timeout) {
             this(number, next, timeout, null);
+        }
+
+        public static CallArbiter touch(long number) {
+            return new CallArbiter(number, null, Duration.ZERO, null, true);
         }
 
     }

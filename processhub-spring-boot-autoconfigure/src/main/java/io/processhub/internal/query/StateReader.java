@@ -37,7 +37,20 @@ public final class StateReader {
 
     private final StateCodec codec;
 
+    private final Runnable beforeRead;
+
+    /** Create a reader for a child, which runs only under a valid lease. */
     public StateReader(StateSettings settings, ChildTypes types) {
+        this(settings, types, () -> {
+        });
+    }
+
+    /**
+     * Create a reader.
+     * @param beforeRead waits or throws while the store may return outdated states
+     */
+    public StateReader(StateSettings settings, ChildTypes types, Runnable beforeRead) {
+        this.beforeRead = beforeRead;
         this.store = settings.store();
         this.types = types;
         this.codec = new StateCodec(settings.serializer(), settings.maxStateSize());
@@ -53,6 +66,7 @@ public final class StateReader {
 
     /** Return what is stored for an entity, or {@code null} if nothing is. */
     public @Nullable Listed find(ChildKey key) {
+        this.beforeRead.run();
         for (StateQueries source : storesOf(EntityKeys.type(key))) {
             EntityCatalog catalog = source.catalog();
             Listed found = guarded(() -> (catalog != null) ? Optional.ofNullable(catalog.find(key))
@@ -75,6 +89,7 @@ public final class StateReader {
             throw new IllegalArgumentException(
                     "limit: " + limit + " (expected: 1 to " + StoredEntities.MAX_PAGE_SIZE + ")");
         }
+        this.beforeRead.run();
         String base = EntityKeys.prefixOf(type);
         EntityCatalog.Range range = new EntityCatalog.Range(ChildKey.of(base + prefix).value(),
                 ChildKey.of(base + Objects.toString(after, "")).value(), limit + 1);

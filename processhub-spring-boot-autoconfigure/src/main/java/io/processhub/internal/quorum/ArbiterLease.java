@@ -124,8 +124,8 @@ final class ArbiterLease {
     }
 
     /**
-     * Extend the time for which this member may vote, because the arbiter has executed
-     * its request to confirm the record.
+     * Extend the time for which this member may vote, because the arbiter has committed
+     * its request to confirm or replace the record.
      */
     void confirmed(Instant sentAt) {
         this.end = sentAt.plus(this.normalDuration);
@@ -133,13 +133,12 @@ final class ArbiterLease {
     }
 
     /**
-     * Note that this member has read the arbiter record. The read does not show how old
-     * that record is. However, any record that replaces it must be written after the read
-     * request was sent, so its timeout can be counted from then.
-     * @param current the number of the latest record that this member knows
+     * Note that this member has read the latest record that it knows. The read does not
+     * show how old that record is. However, any record that replaces it must be written
+     * after the read request was sent, so its timeout can be counted from then.
      */
-    void read(long number, long current, Instant sentAt) {
-        if (current > this.lastRead && this.endOfLater.isAfter(this.end)) {
+    void read(long number, Instant sentAt) {
+        if (number > this.lastRead && this.endOfLater.isAfter(this.end)) {
             this.end = this.endOfLater;
         }
         this.lastRead = number;

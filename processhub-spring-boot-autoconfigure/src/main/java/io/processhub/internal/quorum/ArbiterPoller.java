@@ -1,6 +1,8 @@
 package io.processhub.internal.quorum;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.Effect;
@@ -8,9 +10,10 @@ import io.processhub.internal.protocol.LocalMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the arbiter's record at every renewal. A voter that finds itself in it needs no
- * other voter to renew its lease, and an evicted one learns of its eviction. The reads do
- * not wait for {@link Arbitration}'s writes, which can be slow.
+ * Reads the arbiter's record at every renewal. An evicted member thus learns of its
+ * eviction, and a minority of the confirmations of a majority. The reads do not wait for
+ * {@link Arbitration}'s writes, which can be slow. They renew no lease, because a former
+ * primary may answer them.
  */
 final class ArbiterPoller {
 
@@ -19,8 +22,6 @@ final class ArbiterPoller {
     private final LeaseTimes times;
 
     private final ArbiterVoting voting;
-
-    private final Lease lease;
 
     /** When the read in flight was sent, or {@code null} if there is none. */
     private @Nullable Instant sentAt;
@@ -35,11 +36,11 @@ final class ArbiterPoller {
 
     private Instant previousTimestamp = Instant.MIN;
 
-    ArbiterPoller(LocalMember member, LeaseTimes times, ArbiterVoting voting, Lease lease) {
+    ArbiterPoller(LocalMember member, LeaseTimes times, ArbiterVoting voting) {
         this.member = member;
         this.times = times;
         this.voting = voting;
-        this.lease = lease;
+
     }
 
     /** Send a read unless one is in flight. Must be called periodically. */
@@ -51,12 +52,19 @@ final class ArbiterPoller {
     }
 
     /**
-     * Return whether a response shows a write that followed the given time. Must precede
-     * {@link #receive}.
+     * Return whether a response shows a confirmation that followed the given time, rather
+     * than only touches. Must precede {@link #receive}.
      */
-    boolean showsWriteAfter(@Nullable ArbiterRecord arbiterRecord, Instant time) {
+    boolean showsConfirmationAfter(@Nullable ArbiterRecord arbiterRecord, Instant time) {
         return arbiterRecord != null && this.previousSentAt.isAfter(time)
-                && !arbiterRecord.confirmedAt().equals(this.previousTimestamp);
+                && Duration.between(this.previousTimestamp, arbiterRecord.confirmedAt())
+                    .abs()
+                    .compareTo(this.times.interval()) > 0;
+    }
+
+    /** Return when the read in flight was sent. */
+    Instant sentAt() {
+        return Objects.requireNonNullElse(this.sentAt, Instant.MIN);
     }
 
     void receive(@Nullable ArbiterRecord arbiterRecord) {
@@ -68,16 +76,9 @@ final class ArbiterPoller {
         }
         this.previousSentAt = sent;
         this.previousTimestamp = arbiterRecord.confirmedAt();
-        if (this.voting.adopt(arbiterRecord.voterSet(), false)) {
-            this.lease.renewSoon();
-        }
+
         if (isCurrent(arbiterRecord)) {
             this.currentAt = this.member.now();
-            this.lease.renewFromArbiter(sent);
-        }
-        if (sent.isBefore(this.member.now().minus(this.times.percent(50)))) {
-            // The renewal was late, so the children may be waiting for the next one.
-            poll();
         }
     }
 

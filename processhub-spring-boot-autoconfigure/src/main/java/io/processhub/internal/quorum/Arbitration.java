@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * partition try to evict each other, one therefore succeeds and the other loses its
  * quorum. While all voters can reach each other, they only occasionally <em>confirm</em>
  * the record, which updates its timestamp to show that they are alive. The arbiter may
- * then be temporarily unavailable.
+ * then be temporarily unavailable. A voter that lacks votes <em>touches</em> the record,
+ * so that a commit renews its lease.
  */
 final class Arbitration implements VoterSetManager {
 
@@ -87,7 +88,10 @@ final class Arbitration implements VoterSetManager {
 
     private Instant nextRequestAt = Instant.MIN;
 
-    /** When this member's last request ended. */
+    /** A record that the poller has read, and that may need a commit to be adopted. */
+    private @Nullable ArbiterRecord polledRecord;
+
+    /** When this member's last request other than a touch ended. */
     private Instant idleSince = Instant.MIN;
 
     private volatile @Nullable String arbiterFailure;
@@ -111,7 +115,7 @@ final class Arbitration implements VoterSetManager {
         this.evicted = new EvictedMembers(member, times, outage, lease);
         this.replacement = new VoterReplacement(member, times, outage, voting, lease, this.selector,
                 arbiterLease.isShortWhenAlone());
-        this.poller = new ArbiterPoller(member, times, voting, lease);
+        this.poller = new ArbiterPoller(member, times, voting);
         this.evictions = new Evictions(member, times, lease);
         this.resignations = new Resignations(member, times, voting, arbiterLease, lease);
     }
@@ -138,6 +142,13 @@ final class Arbitration implements VoterSetManager {
     @Override
     public boolean isRemoved() {
         return this.evictions.isRemoved();
+    }
+
+    @Override
+    public boolean mayBeReplaced() {
+        VoterSet present = this.voting.voterSet();
+        return present != null && this.voting.isEstablished() && (this.voting.mayVote() || this.poller.isInSync()
+                || this.voting.voters().size() < present.voters().size());
     }
 
     @Override
@@ -171,11 +182,14 @@ final class Arbitration implements VoterSetManager {
 
     void receive(CoordinatorInput.ArbiterRead read) {
         Term before = this.voting.term();
-        if (this.pending == null && this.poller.showsWriteAfter(read.arbiterRecord(), this.idleSince)) {
+        if ((this.pending == null || this.pending.effect().touches())
+                && this.poller.showsConfirmationAfter(read.arbiterRecord(), this.idleSince)) {
             this.selector.confirmedByOther();
         }
+        learn(read.arbiterRecord(), this.poller.sentAt());
         this.poller.receive(read.arbiterRecord());
-        if (!before.equals(this.voting.term())) {
+        this.polledRecord = read.arbiterRecord();
+        if (!before.equals(this.voting.term()) || needsProof(this.polledRecord)) {
             check();
         }
     }
@@ -198,11 +212,33 @@ final class Arbitration implements VoterSetManager {
         if (this.lastResponseAt == null) {
             read();
         }
+        else if (needsProof(this.lastRecord)) {
+            touch(Objects.requireNonNull(this.lastRecord).number());
+        }
+        else if (needsProof(this.polledRecord)) {
+            touch(Objects.requireNonNull(this.polledRecord).number());
+            this.polledRecord = null;
+        }
         else if (inside && present != null) {
             actAsVoter(present);
         }
         else if (!this.member.isDraining()) {
             actAsNonVoter();
+        }
+    }
+
+    /**
+     * Return whether a later record concerns this member, but has not been adopted for
+     * lack of a commit.
+     */
+    private boolean needsProof(@Nullable ArbiterRecord read) {
+        return read != null && read.voterSet().term().isAfter(this.voting.term())
+                && (this.voting.isEstablished() || read.voterSet().hasVoter(this.member.self()));
+    }
+
+    private void touch(long number) {
+        if (!isBackingOff()) {
+            sendRequest(Effect.CallArbiter.touch(number));
         }
     }
 
@@ -239,6 +275,9 @@ final class Arbitration implements VoterSetManager {
         else if ((last != null && !last.seen()) || (wantsShort && !isShort)
                 || isDue(isShort || this.selector.mustShowPresence(present))) {
             sendRequest(new Effect.CallArbiter(number, null, promise ? shorten(current, current) : Duration.ZERO));
+        }
+        else if (this.lease.needsCommit()) {
+            touch(number);
         }
     }
 
@@ -358,7 +397,7 @@ final class Arbitration implements VoterSetManager {
     void receive(CoordinatorInput.ArbiterResponse answer) {
         Request request = this.pending;
         this.pending = null;
-        this.idleSince = this.member.now();
+        this.idleSince = (request != null && request.effect().touches()) ? this.idleSince : this.member.now();
         if (answer.failure() != null) {
             onFailure(answer.failure());
         }
@@ -379,17 +418,18 @@ final class Arbitration implements VoterSetManager {
         this.lastResponseAt = request.sentAt();
         this.lastRecord = last;
         this.replacement.observe(last, request.sentAt());
-        if (last != null) {
-            adopt(last.voterSet());
+        learn(last, request.sentAt());
+        // An earlier record may come from a former primary, and then shows nothing.
+        if (number == this.voting.term().ballot()) {
+            this.arbiterLease.read(number, request.sentAt());
         }
-        this.arbiterLease.read(number, this.voting.term().ballot(), request.sentAt());
-        boolean same = number == question.number();
-        boolean confirmed = same && question.next() == null && last != null && last.seen();
-        if (confirmed) {
+        boolean committed = last != null && last.committed();
+        if (committed && !question.touches()) {
             this.confirmedAt = request.sentAt();
             this.arbiterLease.confirmed(request.sentAt());
         }
-        if (same && !confirmed) {
+
+        if (number == question.number() && !committed) {
             // The write had no effect. Without a delay, the same request would be
             // repeated immediately.
             backOff();
@@ -402,6 +442,16 @@ final class Arbitration implements VoterSetManager {
         }
     }
 
+    /** Apply what a response proves. A former primary may have sent it. */
+    private void learn(@Nullable ArbiterRecord response, Instant sentAt) {
+        if (response != null && response.isProven()) {
+            adopt(response.voterSet());
+        }
+        if (response != null && response.committed() && response.voterSet().term().equals(this.voting.term())) {
+            this.lease.renewFromCommit(sentAt);
+        }
+    }
+
     private void onFailure(String failure) {
         backOff();
         if (this.arbiterFailure == null && this.voting.isEstablished()
@@ -411,7 +461,7 @@ final class Arbitration implements VoterSetManager {
                     + this.arbiterLease.shortTimeout().toMillis() + " ms ("
                     + (this.arbiterLease.isShortWhenAlone() ? "processhub.partition-tolerance.database.lone-outage"
                             : "three times processhub.lease-duration")
-                    + ") unless the arbiter can be read.");
+                    + ") unless the arbiter accepts a write.");
         }
         else if (this.arbiterFailure == null) {
             this.member.warn("The arbiter is unreachable (" + failure + "). Connected members continue for up to "

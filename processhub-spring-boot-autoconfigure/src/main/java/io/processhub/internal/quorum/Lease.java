@@ -30,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <em>sent</em> the newest request that a quorum has confirmed. Children that were added
  * after that request are not covered yet.
  * <p>
- * Under an arbiter, a voter also renews its lease by {@linkplain ArbiterPoller reading}
- * that it is still a voter, and a slow member obtains a {@linkplain LeaseExtension
- * longer} one from the voters.
+ * Under an arbiter, the voters confirm a {@linkplain LeaseExtension longer} lease. If one
+ * of them does not respond, a voter renews its lease by a commit instead.
  */
 public final class Lease {
 
@@ -65,9 +64,6 @@ public final class Lease {
 
     /** A request that is sent at this time or later has to be confirmed. */
     private Instant confirmationDue = Instant.MIN;
-
-    /** When this member sent the last read of the arbiter that renewed the lease. */
-    private Instant readAt = Instant.MIN;
 
     private Instant until = Instant.MIN;
 
@@ -294,35 +290,46 @@ public final class Lease {
     }
 
     /**
-     * Return whether the voters need no request now, because the arbiter renews the lease
-     * and they have confirmed everything.
+     * Return whether the voters need no request now, because they have confirmed
+     * everything, and a commit could still follow an unanswered request in time.
      */
     private boolean isAtRest() {
-        Instant now = this.member.now();
-        return this.readAt.isAfter(now.minus(this.times.percent(45))) && this.covered == this.holdings.version()
-                && this.limits.isEmpty() && this.confirmedIn.equals(this.voting.term())
-                && !this.confirmedAt.isBefore(this.confirmationDue) && this.confirmedAt.equals(this.requestedAt)
-                && this.requestedAt.isAfter(now.minus(this.times.contactInterval()).plus(this.times.percent(10)));
+        return canRenewByCommit() && lastsFor(80) && this.covered == this.holdings.version() && this.limits.isEmpty()
+                && this.confirmedIn.equals(this.voting.term()) && !this.confirmedAt.isBefore(this.confirmationDue)
+                && this.confirmedAt.equals(this.requestedAt) && this.requestedAt
+                    .isAfter(this.member.now().minus(this.times.contactInterval()).plus(this.times.percent(10)));
+    }
+
+    private boolean lastsFor(int percent) {
+        return this.until.isAfter(this.member.now().plus(shortestTimes().percent(percent)));
+    }
+
+    /** Return whether the votes are overdue, and a commit would renew the lease. */
+    boolean needsCommit() {
+        return !lastsFor(55) && canRenewByCommit();
+    }
+
+    private boolean canRenewByCommit() {
+        VoterSet voterSet = this.voting.voterSet();
+        Term admission = (voterSet != null) ? voterSet.admission(this.member.self()) : null;
+        return voterSet != null && admission != null && voterSet.isArbitrated() && isConfirmedAsVoter(admission)
+                && allAwaitEvicted(voterSet);
     }
 
     /**
-     * Renew the lease because the arbiter still had the current voter set when a read was
-     * sent. An eviction must follow that read, and every voter then waits for a lease
+     * Renew the lease because the arbiter has committed a write to the current voter set.
+     * An eviction must follow that commit, and every voter then waits for a lease
      * duration.
      */
-    void renewFromArbiter(Instant sentAt) {
-        VoterSet voterSet = this.voting.voterSet();
-        Term admission = (voterSet != null) ? voterSet.admission(this.member.self()) : null;
-        if (voterSet == null || admission == null || !isConfirmedAsVoter(admission) || !allAwaitEvicted(voterSet)) {
-            return;
+    void renewFromCommit(Instant sentAt) {
+        if (canRenewByCommit()) {
+            this.extension.renewed(sentAt, this.member.now());
+            extendTo(sentAt.plus(shortest(LiveVoterSelector.voters(Objects.requireNonNull(this.voting.voterSet()))
+                .keySet()
+                .stream()
+                .map((voter) -> Objects.requireNonNull(this.peers.get(voter)).lease)
+                .toList())));
         }
-        this.readAt = sentAt;
-        this.extension.renewed(sentAt, this.member.now());
-        extendTo(sentAt.plus(shortest(LiveVoterSelector.voters(voterSet)
-            .keySet()
-            .stream()
-            .map((voter) -> Objects.requireNonNull(this.peers.get(voter)).lease)
-            .toList())));
     }
 
     /** Until then, other members may have taken children without this member knowing. */
@@ -374,7 +381,7 @@ public final class Lease {
                 new VotingMessage.LeaseRequest(this.member.self(), this.member.membership().self().node(), sequence,
                         voterSet.term(), known ? null : voterSet, this.holdings.version(), base, changes,
                         this.voting.isArbitrated() ? this.times.duration() : null,
-                        this.extension.wanted(this.member.now())));
+                        this.voting.isArbitrated() ? this.extension.wanted(this.member.now()) : Duration.ZERO));
     }
 
     void receive(VotingMessage.LeaseResponse answer) {
@@ -508,7 +515,11 @@ public final class Lease {
 
     /** Return the interval between two renewal requests. */
     Duration interval() {
-        return new LeaseTimes(shortest(List.of()), this.times.removalTimeout()).interval();
+        return shortestTimes().interval();
+    }
+
+    private LeaseTimes shortestTimes() {
+        return new LeaseTimes(shortest(List.of()), this.times.removalTimeout());
     }
 
     /**

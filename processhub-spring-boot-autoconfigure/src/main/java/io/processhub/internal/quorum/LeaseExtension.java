@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines how long a lease this member needs. A member whose renewals are repeatedly
- * late would otherwise spend its time waiting for them. A single pause changes nothing,
- * because a longer lease also delays the takeover if this member dies.
+ * Determines how long a lease this member requests from the voters under an arbiter. The
+ * {@linkplain LeaseTimes#voted() usual one} is not enough for a member whose renewals are
+ * repeatedly late, which would spend its time waiting for them. A single pause changes
+ * nothing, because a longer lease also delays the takeover if this member dies.
  */
 final class LeaseExtension {
 
@@ -34,17 +35,19 @@ final class LeaseExtension {
         Instant previous = Objects.requireNonNullElse(this.lastSentAt, sentAt);
         Duration needed = Duration.between(previous, now);
         // One pause delays several renewals, but counts once.
-        if (needed.compareTo(this.times.duration()) > 0 && this.late.higherKey(previous) == null) {
+        Instant counted = this.late.higherKey(previous);
+        if (Duration.between((counted != null) ? this.late.lastKey() : previous, now)
+            .compareTo(this.times.voted()) > 0) {
             this.late.put(now, needed);
         }
         this.lastSentAt = sentAt.isAfter(previous) ? sentAt : previous;
     }
 
-    /** Return the lease to request, or zero if the usual one is enough. */
+    /** Return the lease to request. */
     Duration wanted(Instant now) {
         this.late.headMap(now.minus(WINDOW)).clear();
         if (this.late.size() < 2) {
-            return Duration.ZERO;
+            return this.times.voted();
         }
         Duration twice = Collections.max(this.late.values()).multipliedBy(2);
         return (twice.compareTo(this.times.longest()) < 0) ? twice : this.times.longest();

@@ -1,6 +1,8 @@
 package io.processhub.internal.quorum;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * The timeouts and intervals that are derived from the lease duration. They are the same
@@ -35,6 +37,15 @@ public record LeaseTimes(Duration duration, Duration removalTimeout) {
         return Duration.ofNanos(lease.toNanos() * 103 / 100).plusMillis(20);
     }
 
+    /**
+     * Return the usual lease that the voters confirm under an arbiter. It lasts for three
+     * renewal intervals without a request, and for a commit if the next one is
+     * unanswered.
+     */
+    Duration voted() {
+        return Collections.min(List.of(percent(140), longest()));
+    }
+
     /** Return the longest lease that this member requests while it is slow. */
     Duration longest() {
         return Duration
@@ -42,8 +53,7 @@ public record LeaseTimes(Duration duration, Duration removalTimeout) {
     }
 
     /**
-     * Return the interval between two requests to the voters while the arbiter renews the
-     * lease. These requests only show which voters are responsive.
+     * Return the longest interval between two requests to the voters under an arbiter.
      */
     public Duration contactInterval() {
         return Duration

@@ -75,6 +75,10 @@ public final class QuorumStatus {
 
     private volatile boolean awaitingAbsentVoters;
 
+    private volatile boolean mayBeReplaced;
+
+    private volatile boolean cutOff;
+
     private MergePreference preference = MergePreference.NONE;
 
     /** The quorum size to report before the first check. */
@@ -157,6 +161,22 @@ public final class QuorumStatus {
         return this.awaitingAbsentVoters;
     }
 
+    /**
+     * Return whether this member needs a valid lease to trust its database, which may be
+     * a former primary. May be called from any thread.
+     */
+    public boolean mayBeReplaced() {
+        return this.mayBeReplaced;
+    }
+
+    /**
+     * Return whether it has also been running for a while without a lease. May be called
+     * from any thread.
+     */
+    public boolean isCutOff() {
+        return this.cutOff;
+    }
+
     /** Return whether starts and stops are rejected. May be called from any thread. */
     public boolean isRejecting() {
         return this.rejecting;
@@ -201,6 +221,9 @@ public final class QuorumStatus {
         this.rejecting = isMissing() && !isAwaited();
         this.rejectingCalls = this.rejecting && !(this.everHeld && this.voting.isArbitrated());
         this.awaitingAbsentVoters = !this.everHeld && this.voterSets.isAwaitingAbsentVoters();
+        this.mayBeReplaced = this.everHeld && this.voterSets.mayBeReplaced();
+        this.cutOff = this.mayBeReplaced && !this.lease.isValid()
+                && this.member.hasRunFor(this.times.resumeGrace(), this.lease.until());
         publish();
         updateMergePreference();
         if (before != this.held) {

@@ -23,6 +23,14 @@ interface VoterSetManager {
         return false;
     }
 
+    /**
+     * Return whether only the lease shows that this voter has not been replaced in a
+     * database that it cannot see. That excludes an outage that affects all voters alike.
+     */
+    default boolean mayBeReplaced() {
+        return false;
+    }
+
     /** Return whether this member has a long wait for voters that it cannot find. */
     default boolean isAwaitingAbsentVoters() {
         return false;

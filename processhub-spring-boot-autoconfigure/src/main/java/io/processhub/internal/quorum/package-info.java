@@ -37,12 +37,12 @@
  * sides of a partition try to evict each other, only one succeeds. An evicted member that
  * is reachable again is added back.
  * <p>
- * <b>A voter also renews its lease by reading the record</b> ({@link ArbiterPoller}), so
- * it does not depend on the other voters while the arbiter responds. They reserve its
- * children for as long as it is a voter, and for slightly more than a lease duration
- * after they learn of its eviction, which follows its last successful read. An eviction
- * is therefore safe at any time. It is prompt after closed connections, and patient with
- * silence ({@link LiveVoterSelector}).
+ * <b>A voter also renews its lease by a commit to the record</b>, so it does not depend
+ * on the other voters while the arbiter accepts writes. A read would not do, because a
+ * former primary may answer it. They reserve its children for as long as it is a voter,
+ * and for slightly more than a lease duration after they learn of its eviction, which
+ * follows its last commit. An eviction is therefore safe at any time. It is prompt after
+ * closed connections, and patient with silence ({@link LiveVoterSelector}).
  * <p>
  * Voters that can all reach each other do not need the arbiter, and continue while it is
  * unavailable. A member that is not in the voter set and cannot reach any voter therefore
@@ -53,15 +53,15 @@
  * time.
  * <p>
  * <b>The timeout does not depend on the arbiter's clock.</b> A voter measures the timeout
- * from when it sent its last successful confirmation, or from when it sent a read that
- * still returned a previous record. A member that wants to replace the voters measures it
- * from when it first received the record's current timestamp, which is after the voter's
- * starting point. It replaces the record only if the timestamp is still the same. Both
- * use their own clocks, and the voter stops early enough to allow for a clock that is 3%
- * slower and for its last lease to expire. There is one exception, so that a cluster that
- * died long ago restarts promptly: on its very first read, a member computes the record's
- * age with its own clock and with the arbiter's, and counts the smaller age as time that
- * has already elapsed.
+ * from when it sent its last successful confirmation or replacement, or from when it sent
+ * a read that still returned a previous record. A member that wants to replace the voters
+ * measures it from when it first received the record's current timestamp, which is after
+ * the voter's starting point. It replaces the record only if the timestamp is still the
+ * same. Both use their own clocks, and the voter stops early enough to allow for a clock
+ * that is 3% slower and for its last lease to expire. There is one exception, so that a
+ * cluster that died long ago restarts promptly: on its very first read, a member computes
+ * the record's age with its own clock and with the arbiter's, and counts the smaller age
+ * as time that has already elapsed.
  * <p>
  * <b>An evicted member cannot distinguish a dead voter from one that is disconnected</b>
  * from both it and the arbiter. It can continue within seconds only if that voter has
@@ -69,8 +69,8 @@
  * therefore write a timeout of three lease durations into the record, and confirm the
  * record twice per lease duration. This is safe for the following reasons:
  * <ol>
- * <li>A lease needs either the current record or every voter, so one voter's promise
- * covers all leases.</li>
+ * <li>A lease needs either a commit to the current record or every voter, so one voter's
+ * promise covers all leases.</li>
  * <li>A voter applies the short timeout before it sends the promise, and keeps applying
  * it until it knows a record with a higher number. If the database executes the request
  * after a delay, either the promise still holds or the request matches no row.</li>

@@ -20,16 +20,16 @@ public interface Arbiter {
         .<@Nullable ArbiterRecord>failedFuture(new IllegalStateException("No arbiter is configured"));
 
     /**
-     * Atomically confirm or replace the record, provided that it is still the current
-     * one. Never blocks. The returned stage fails after a timeout, but a request that
-     * failed may still take effect later.
+     * Atomically touch, confirm or replace the record, provided that it is still the
+     * current one. Never blocks. The returned stage fails after a timeout, but a request
+     * that failed may still take effect later.
      * @return the record after the operation, or {@code null} if there is none
      */
     CompletionStage<@Nullable ArbiterRecord> ask(Effect.CallArbiter question);
 
     /**
      * Read the record, if possible without waiting for {@link #ask}. Never blocks.
-     * @return the record, or {@code null} if there is none or it may be out of date
+     * @return the record, or {@code null} if there is none
      */
     default CompletionStage<@Nullable ArbiterRecord> read() {
         return ask(new Effect.CallArbiter(-1, null, Duration.ZERO));

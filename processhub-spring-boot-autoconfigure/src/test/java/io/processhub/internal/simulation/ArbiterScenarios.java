@@ -2,8 +2,11 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The steps of each {@link ScriptedScenario} in which a database arbiter determines the
@@ -70,6 +73,30 @@ final class ArbiterScenarios {
         stage.advance(20_000);
         stage.start(key, outsider);
         stage.advance(5000);
+    }
+
+    static void cutOffWithFormerPrimary(ScenarioCluster stage) {
+        cutOff(stage, SimArbiter.Deposed.HANGS, List.of(stage.b()));
+    }
+
+    static void formerPrimaryShowsEviction(ScenarioCluster stage) {
+        cutOff(stage, SimArbiter.Deposed.SHOWS, List.of(stage.b(), stage.c()));
+    }
+
+    private static void cutOff(ScenarioCluster stage, SimArbiter.Deposed kind, List<SimNode> zone) {
+        ChildKey key = stage.child(stage.b(), stage.a());
+        stage.run(key, stage.b());
+        stage.simulation()
+            .arbiter()
+            .depose(kind, zone.stream().collect(Collectors.toMap((node) -> node, (_) -> Duration.ofSeconds(40))));
+        stage.simulation().sides().split(zone, 5, 12_000);
+        stage.awaitActive(key, stage.a());
+        stage.advance(15_000);
+        assertThat(zone).noneMatch((node) -> node.quorum().held());
+        stage.simulation().sides().heal();
+        stage.advance(40_000);
+        assertThat(stage.simulation().alive())
+            .allMatch((node) -> node.quorum().held() && node.quorum().required() == 3);
     }
 
     static void loneVoterIsolated(ScenarioCluster stage) {

@@ -11,6 +11,7 @@ import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.quorum.LoneVoterArbiter;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,16 @@ class ArbiterSimulationTest {
     @Test
     void childIsNeverActiveTwiceDespiteDatabaseFaults() {
         assertThat(Seeds.sum(20, (seed) -> Chaos.fightWithArbiter(seed, ARBITER))).as("completed client calls")
+            .isPositive();
+    }
+
+    @Test
+    void childIsNeverActiveTwiceDespiteFormerPrimaries() {
+        assertThat(Seeds.sum(20,
+                (seed) -> Chaos.fightWithDeposedArbiter(seed,
+                        (seed % 4 < 2) ? ARBITER
+                                : new LoneVoterArbiter(Duration.ofSeconds(30), Duration.ofSeconds(10)))))
+            .as("completed client calls")
             .isPositive();
     }
 

@@ -176,6 +176,18 @@ final class Chaos {
         });
     }
 
+    /** Like {@link #fight}, with former primaries that some members still read. */
+    static int fightWithDeposedArbiter(long seed, PartitionToleranceStrategy tolerance) {
+        return run(seed, null, tolerance, (run) -> {
+            run.faults().deposeArbiter();
+            if (seed % 2 == 0) {
+                run.faults().injectArbiterFaults();
+                run.faults().injectSlowness();
+            }
+            run.fight();
+        });
+    }
+
     /** Like {@link #fightWithArbiter}, with slow members and slow commits. */
     static int fightSlowly(long seed, PartitionToleranceStrategy tolerance) {
         return run(seed, null, tolerance, (run) -> {

@@ -98,7 +98,7 @@ enum Mutant {
     SILENT_TAKEN_FOR_DEAD(ScriptedScenario.VOTERS_ISOLATED, "VoterReplacement", Change.YES, "hasDeadVoter"),
 
     /** The voters grant the children of an evicted member at once. */
-    EVICTED_NOT_AWAITED(ScriptedScenario.READER_EVICTED, "GrantTable", Change.NO, "awaitEvicted"),
+    EVICTED_NOT_AWAITED(ScriptedScenario.COMMITTER_EVICTED, "GrantTable", Change.NO, "awaitEvicted"),
 
     /** A voter promises a long lease and does not wait for it. */
     LONG_LEASE_NOT_RESERVED(ScriptedScenario.SLOW_MEMBER_EVICTED, "GrantTable", Change.NO, "extend"),
@@ -110,8 +110,8 @@ enum Mutant {
     LONG_LEASE_NOT_AWAITED(ScriptedScenario.VOTER_OF_SLOW_MEMBER_RESTARTS, "VoterReplacement", Change.YES,
             "haveLongLeasesEnded"),
 
-    /** Reading the arbiter resumes children that were taken over meanwhile. */
-    READ_RENEWS_LOST_CHILD(ScriptedScenario.EVICTED_MEMBER_ADDED_UNAWARES, "Lease", Change.YES, "isConfirmedAsVoter"),
+    /** A commit resumes children that were taken over meanwhile. */
+    COMMIT_RENEWS_LOST_CHILD(ScriptedScenario.EVICTED_MEMBER_ADDED_UNAWARES, "Lease", Change.YES, "isConfirmedAsVoter"),
 
     /**
      * The successor of a voter that has resigned assumes that the others have stopped.
@@ -123,7 +123,13 @@ enum Mutant {
     RESIGNS_AFTER_EVICTING(ScriptedScenario.EVICTOR_LEAVES, "Resignations", Change.NO, "hasBoundOthers"),
 
     /** Every lease needs every voter. */
-    READ_RENEWS_NOTHING(ScriptedScenario.ONE_MEMBER_SILENT, "Lease", Change.NO, "renewFromArbiter"),
+    COMMIT_RENEWS_NOTHING(ScriptedScenario.ONE_MEMBER_SILENT, "Lease", Change.NO, "renewFromCommit"),
+
+    /** A read of the arbiter renews the lease. */
+    READ_RENEWS_LEASE(ScriptedScenario.CUT_OFF_WITH_FORMER_PRIMARY, "ArbiterRecord", Change.YES, "committed"),
+
+    /** A member adopts a voter set that exists only on a former primary. */
+    UNPROVEN_RECORD_ADOPTED(ScriptedScenario.FORMER_PRIMARY_SHOWS_EVICTION, "ArbiterRecord", Change.YES, "isProven"),
 
     /** A minority evicts the others as soon as its connections close. */
     MINORITY_EVICTS_AT_ONCE(ScriptedScenario.MINORITY_SEES_CONNECTIONS_CLOSE, "LiveVoterSelector", Change.YES,

@@ -3,7 +3,9 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 
@@ -269,6 +271,23 @@ final class RandomFaults {
                 }
             }
             injectSlowness();
+        });
+    }
+
+    /** Fail over to a synchronous standby, often together with a partition. */
+    void deposeArbiter() {
+        this.simulation.scheduler().after(Duration.ofMillis(this.random.nextInt(20_000)), () -> {
+            SimArbiter.Deposed kind = SimArbiter.Deposed.values()[this.random.nextInt(3)];
+            Map<SimNode, Duration> nameDelays = new LinkedHashMap<>();
+            this.simulation.alive()
+                .forEach((node) -> nameDelays.put(node,
+                        this.simulation.scheduler().millis(0, this.random.nextBoolean() ? 1000 : 30_000)));
+            this.simulation.note("arbiter deposed, and " + kind + " for " + nameDelays.values());
+            this.simulation.arbiter().depose(kind, nameDelays);
+            if (this.random.nextBoolean() && !this.simulation.sides().isSplit()) {
+                this.simulation.sides().split();
+            }
+            deposeArbiter();
         });
     }
 

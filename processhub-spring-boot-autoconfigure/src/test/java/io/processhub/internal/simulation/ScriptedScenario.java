@@ -105,6 +105,13 @@ enum ScriptedScenario {
     LONE_VOTER_ISOLATED(new LoneVoterArbiter(Duration.ofMinutes(2), Duration.ofSeconds(8)),
             ArbiterScenarios::loneVoterIsolated),
 
+    /** A member is cut off together with the primary, whose standby is promoted. */
+    CUT_OFF_WITH_FORMER_PRIMARY(new DatabaseArbiter(Duration.ofMinutes(2)), ArbiterScenarios::cutOffWithFormerPrimary),
+
+    /** The same with a majority, whose uncommitted eviction the former primary shows. */
+    FORMER_PRIMARY_SHOWS_EVICTION(new DatabaseArbiter(Duration.ofMinutes(2)),
+            ArbiterScenarios::formerPrimaryShowsEviction),
+
     /** The voters keep running, cut off from the arbiter and from a new member. */
     VOTERS_ISOLATED(new DatabaseArbiter(Duration.ofMinutes(2)), ArbiterScenarios::votersIsolated),
 
@@ -146,8 +153,8 @@ enum ScriptedScenario {
     /** A range stops for lack of a quorum, and continues under the same claim. */
     RANGE_RESTARTS(RangeScenarios::restarts),
 
-    /** A holder that renews its lease by reading the arbiter is evicted. */
-    READER_EVICTED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::readerEvicted),
+    /** A holder that renews its lease by commits is evicted. */
+    COMMITTER_EVICTED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::committerEvicted),
 
     /** A holder with a long lease is evicted. */
     SLOW_MEMBER_EVICTED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::slowMemberEvicted),

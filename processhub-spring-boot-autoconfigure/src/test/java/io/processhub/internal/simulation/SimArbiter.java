@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated database arbiter with its own clock. It can be slow or unreachable for some
- * or all members, and can commit a write whose response is lost.
+ * or all members, can commit a write whose response is lost, and can be deposed by a
+ * failover.
  */
 final class SimArbiter {
 
@@ -34,19 +35,17 @@ final class SimArbiter {
 
     private boolean slowCommits;
 
+    private boolean stallsTouches;
+
     private Instant stalledUntil = Instant.MIN;
 
     private boolean calm;
 
-    private @Nullable VoterSet last;
+    private final Row row = new Row();
+
+    private final Map<SimNode, FormerPrimary> formerPrimaries = new HashMap<>();
 
     private @Nullable VoterSet before;
-
-    private boolean seen;
-
-    private Instant confirmedAt = Instant.MIN;
-
-    private Duration timeout = Duration.ZERO;
 
     private long replacements;
 
@@ -95,7 +94,8 @@ final class SimArbiter {
         this.requests++;
         Instant now = this.scheduler.now();
         Duration commit = (question.number() < 0 || this.calm) ? Duration.ZERO
-                : now.isBefore(this.stalledUntil) ? Duration.between(now, this.stalledUntil)
+                : (now.isBefore(this.stalledUntil) && (this.stallsTouches || !question.touches()))
+                        ? Duration.between(now, this.stalledUntil)
                         : this.slowCommits ? this.scheduler.millis(1000, 3000) : Duration.ZERO;
         execute(node, question, commit, TIMEOUT, receiver);
     }
@@ -125,7 +125,17 @@ final class SimArbiter {
                 lose.run();
                 return;
             }
-            ArbiterRecord ruling = decide(question);
+            this.formerPrimaries.values()
+                .removeIf((server) -> this.calm || !this.scheduler.now().isBefore(server.until()));
+            FormerPrimary former = this.formerPrimaries.get(node);
+            if (former != null && changes(former.row(), question)) {
+                if (former.kind() == Deposed.SHOWS) {
+                    decide(former.row(), question);
+                }
+                this.scheduler.after((former.kind() == Deposed.HANGS) ? timeout : back, fail);
+                return;
+            }
+            ArbiterRecord ruling = decide((former != null) ? former.row() : this.row, question);
             this.scheduler.after(back, () -> {
                 if (isAway(node)) {
                     lose.run();
@@ -148,32 +158,88 @@ final class SimArbiter {
     /** Delay all commits until the end of the duration, as a stopped standby does. */
     void stallCommits(Duration duration) {
         this.stalledUntil = this.scheduler.now().plus(duration);
+        this.stallsTouches = true;
     }
 
-    private @Nullable ArbiterRecord decide(Effect.CallArbiter question) {
-        VoterSet present = this.last;
-        long number = (present == null) ? 0 : present.term().ballot();
+    /**
+     * Like {@link #stallCommits}, for a stall that begins between a touch and an
+     * eviction.
+     */
+    void stallAllButTouches(Duration duration) {
+        stallCommits(duration);
+        this.stallsTouches = false;
+    }
+
+    /** Execute a request on a server. */
+    private @Nullable ArbiterRecord decide(Row row, Effect.CallArbiter question) {
+        boolean writes = changes(row, question);
         VoterSet next = question.next();
-        boolean current = !this.ignoresWrites && isCurrent(question.number(), number);
-        if (current && next != null && isUnchanged(question.confirmedAt())) {
-            this.before = present;
-            this.last = next;
-            this.seen = false;
-            this.timeout = question.timeout();
-            this.confirmedAt = now();
-            this.replacements++;
+        if (writes && question.touches()) {
+            row.confirmedAt = row.confirmedAt.plusMillis(1);
         }
-        else if (current && next == null) {
-            this.seen = true;
-            this.timeout = question.timeout();
-            this.confirmedAt = now();
+        else if (writes) {
+            row.seen = next == null;
+            row.timeout = question.timeout();
+            row.confirmedAt = now();
         }
-        VoterSet now = this.last;
-        return (now == null) ? null : new ArbiterRecord(now, this.seen, this.confirmedAt, now(), this.timeout);
+        if (writes && next != null) {
+            this.before = (row == this.row) ? row.voters : this.before;
+            this.replacements += (row == this.row) ? 1 : 0;
+            row.voters = next;
+        }
+        VoterSet voters = row.voters;
+        return (voters == null) ? null
+                : new ArbiterRecord(voters, row.seen, row.confirmedAt, now(), row.timeout, writes);
     }
 
-    private boolean isUnchanged(@Nullable Instant expected) {
-        return expected == null || expected.equals(this.confirmedAt);
+    private boolean changes(Row row, Effect.CallArbiter question) {
+        long number = (row.voters == null) ? 0 : row.voters.term().ballot();
+        return !this.ignoresWrites && question.number() >= 0 && isCurrent(question.number(), number)
+                && (question.confirmedAt() == null || question.confirmedAt().equals(row.confirmedAt));
+    }
+
+    /**
+     * Promote the synchronous standby. The former primary still answers reads, and each
+     * member reaches it until the database's name has moved for that member.
+     */
+    void depose(Deposed kind, Map<SimNode, Duration> nameDelays) {
+        Row copy = new Row();
+        copy.voters = this.row.voters;
+        copy.seen = this.row.seen;
+        copy.confirmedAt = this.row.confirmedAt;
+        copy.timeout = this.row.timeout;
+        nameDelays.forEach((node, delay) -> this.formerPrimaries.put(node,
+                new FormerPrimary(copy, kind, this.scheduler.now().plus(delay))));
+    }
+
+    /** What a former primary does with a write. */
+    enum Deposed {
+
+        /** It rejects the write, because it is read-only. */
+        REJECTS,
+
+        /** The commit never ends. */
+        HANGS,
+
+        /** The commit is never acknowledged, but later reads show it. */
+        SHOWS
+
+    }
+
+    private record FormerPrimary(Row row, Deposed kind, Instant until) {
+    }
+
+    /** The arbiter's row on one server. */
+    private static final class Row {
+
+        private @Nullable VoterSet voters;
+
+        private boolean seen;
+
+        private Instant confirmedAt = Instant.MIN;
+
+        private Duration timeout = Duration.ZERO;
+
     }
 
     /**
@@ -210,16 +276,16 @@ final class SimArbiter {
      */
     boolean failOver() {
         if (!this.calm) {
-            this.last = this.before;
-            this.timeout = Duration.ZERO;
-            this.seen = true;
+            this.row.voters = this.before;
+            this.row.timeout = Duration.ZERO;
+            this.row.seen = true;
         }
         return !this.calm;
     }
 
     /** Restore a backup that was taken before any member ran. */
     void restoreEmptyBackup() {
-        this.last = null;
+        this.row.voters = null;
     }
 
     /** Disable all faults. */

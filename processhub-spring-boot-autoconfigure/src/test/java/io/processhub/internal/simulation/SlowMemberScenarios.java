@@ -49,7 +49,7 @@ final class SlowMemberScenarios {
         stage.advance(3000);
     }
 
-    static void readerEvicted(ScenarioCluster stage) {
+    static void committerEvicted(ScenarioCluster stage) {
         ChildKey key = run(stage, stage.b(), stage.a());
         stage.dropMessages((from, way) -> from.equals(stage.b()) != way.to(stage.b()));
         stage.advance(3000);
@@ -129,7 +129,7 @@ final class SlowMemberScenarios {
         simulation.arbiter().cut(stage.a(), Duration.ofMinutes(2));
         stage.dropMessages((from, way) -> from.equals(stage.a()) != way.to(stage.a()));
         stage.advance(10_500);
-        simulation.arbiter().stallCommits(Duration.ofSeconds(8));
+        simulation.arbiter().stallAllButTouches(Duration.ofSeconds(8));
         stage.advance(2000);
         stage.dropMessages((_, _) -> false);
         stage.b().drain();

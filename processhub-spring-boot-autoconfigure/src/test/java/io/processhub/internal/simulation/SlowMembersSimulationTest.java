@@ -158,6 +158,7 @@ class SlowMembersSimulationTest {
         });
     }
 
+    /** A lone member cannot distinguish a longer stall from its own replacement. */
     @ParameterizedTest
     @ValueSource(ints = { 1, 2, 3 })
     void slowAndStalledCommitsDelayNoChild(int members) {
@@ -165,10 +166,41 @@ class SlowMembersSimulationTest {
             Tenants tenants = new Tenants(seed, PRESET, members);
             tenants.arbiter().slowCommits(true);
             tenants.watch(20_000);
-            tenants.arbiter().stallCommits(Duration.ofSeconds(45));
+            tenants.arbiter().stallCommits(Duration.ofSeconds((members > 1) ? 45 : 5));
             tenants.watch(60_000);
 
             tenants.assertNoRestart();
+            tenants.assertWaitedAtMost(0);
+        });
+    }
+
+    @Test
+    void aLoneMemberWithAFormerPrimaryStopsBeforeItsSuccessorBegins() {
+        Seeds.run(3, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 1);
+            SimNode lone = tenants.nodes().getFirst();
+            tenants.arbiter()
+                .depose(SimArbiter.Deposed.values()[Math.floorMod(seed, 3)], Map.of(lone, Duration.ofMinutes(1)));
+            SimNode successor = tenants.stage.simulation().join();
+            tenants.stage.simulation().sides().split(List.of(successor), 1, 2);
+            tenants.stage.awaitQuorum(successor);
+            assertThat(lone.active()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 1, 2 })
+    void membersJoinAndLeaveWithSlowCommitsWithoutDelayingTheOthers(int members) {
+        Seeds.run(6, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, members);
+            tenants.arbiter().slowCommits(true);
+            tenants.stage.simulation().setup().awaitApplications();
+            SimNode joining = tenants.stage.simulation().join();
+            tenants.watch(25_000);
+            assertThat(joining.quorum().required()).isEqualTo(members + 1);
+            joining.drain();
+            tenants.watch(25_000);
+            assertThat(joining.isAlive()).isFalse();
             tenants.assertWaitedAtMost(0);
         });
     }

@@ -102,10 +102,10 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
      * members have removed an unresponsive member and still expect it to return, the
      * limit is temporarily three times processhub.lease-duration instead.
      * @param loneOutage Maximum time for which the only member keeps running children
-     * while the database is unreachable, and after which a new member replaces it. At
-     * least three times processhub.lease-duration applies. If set, it is also the limit
-     * while a removed member is expected to return. Defaults to the outage, or to
-     * processhub.cluster.silence-timeout with the database preset.
+     * while the database is unreachable or cannot commit, and after which a new member
+     * replaces it. At least three times processhub.lease-duration applies. If set, it is
+     * also the limit while a removed member is expected to return. Defaults to the
+     * outage, or to processhub.cluster.silence-timeout with the database preset.
      */
     public record DatabaseOptions(@DefaultValue("2m") Duration outage, @Nullable Duration loneOutage) {
 

@@ -44,9 +44,9 @@ import org.springframework.util.unit.DataSize;
  * @param synchronization Propagation of registry changes to other members.
  * @param partitionTolerance Behavior during a network partition.
  * @param leaseDuration Time for which a member may keep running children after a quorum
- * last renewed its lease. Under the database strategy, a member that is repeatedly late
- * obtains up to four times as long, at most 4s. While it differs between members, the
- * shortest applies.
+ * last renewed its lease. Under the database strategy, the voters confirm 1.4 times as
+ * long, and up to four times for a member that is repeatedly late, at most 4s. While it
+ * differs between members, the shortest applies.
  * @param takeover Takeover of the children of a lost member.
  * @param restart Restarting children that end without being stopped.
  * @param durability Persistence of children across a restart of all members.

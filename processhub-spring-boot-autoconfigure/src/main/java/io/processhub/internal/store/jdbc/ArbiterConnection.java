@@ -22,6 +22,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.runtime.RunningTime;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.jdbc.PrimaryServer.Tracked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,18 +37,30 @@ final class ArbiterConnection {
 
     private static final Logger log = EscapingLogger.of(ArbiterConnection.class);
 
+    /**
+     * A long-lived session can accumulate memory, and keeps the settings with which it
+     * began.
+     */
+    private static final Duration MAX_LIFETIME = Duration.ofMinutes(30);
+
     private final DataSource database;
+
+    private final boolean unpooled;
+
+    private final PrimaryServer primary;
 
     private final Executor threads;
 
     /** Held while a statement runs, even after its timeout. */
     private final Semaphore inUse = new Semaphore(1, true);
 
-    private final AtomicReference<@Nullable Connection> cached = new AtomicReference<>();
+    private final AtomicReference<@Nullable Tracked> cached = new AtomicReference<>();
 
-    private volatile @Nullable Dialect dialect;
+    private volatile long replacedAt = System.nanoTime();
 
-    ArbiterConnection(DataSource database, String threadName) {
+    ArbiterConnection(DataSource database, boolean unpooled, PrimaryServer primary, String threadName) {
+        this.unpooled = unpooled;
+        this.primary = primary;
         this.database = database;
         this.threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(),
                 Threads.platform(threadName));
@@ -82,7 +95,26 @@ final class ArbiterConnection {
     }
 
     void close() {
-        JdbcUtils.closeConnection(this.cached.getAndSet(null));
+        close(this.cached.getAndSet(null));
+    }
+
+    private static void close(@Nullable Tracked tracked) {
+        JdbcUtils.closeConnection((tracked != null) ? tracked.connection() : null);
+    }
+
+    /** Keep a pool from lending the connection again. */
+    private static void discard(Connection connection) {
+        abort(connection);
+        JdbcUtils.closeConnection(connection);
+    }
+
+    private static void abort(Connection connection) {
+        try {
+            connection.abort(Runnable::run);
+        }
+        catch (SQLException ex) {
+            log.debug("Failed to abort a database connection.", ex);
+        }
     }
 
     private final class Attempt {
@@ -102,7 +134,9 @@ final class ArbiterConnection {
             this.timeout = timeout;
         }
 
-        /** Use a new connection if there is none, or if a restart has closed it. */
+        /**
+         * Use a new connection if there is none, or if it no longer reaches the primary.
+         */
         @Nullable ArbiterRecord run() throws SQLException, InterruptedException {
             if (!ArbiterConnection.this.inUse.tryAcquire(this.timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new SQLException("an earlier statement has not completed");
@@ -111,13 +145,20 @@ final class ArbiterConnection {
                 this.holdsPermit = true;
             }
             try {
-                Connection known = this.abandoned ? null : ArbiterConnection.this.cached.getAndSet(null);
-                if (known != null) {
+                if (ArbiterConnection.this.unpooled) {
+                    ArbiterConnection.this.primary.probe(ArbiterConnection.this.database);
+                }
+                replaceIfOld();
+                Tracked known = this.abandoned ? null : ArbiterConnection.this.cached.getAndSet(null);
+                if (known != null && !known.isCurrent()) {
+                    discard(known.connection());
+                }
+                else if (known != null) {
                     try {
                         return run(known);
                     }
                     catch (SQLException ex) {
-                        if (SqlFailure.of(ex) != SqlFailure.UNAVAILABLE) {
+                        if (SqlFailure.of(ex) != SqlFailure.UNAVAILABLE && SqlFailure.of(ex) != SqlFailure.READ_ONLY) {
                             throw ex;
                         }
                     }
@@ -130,40 +171,66 @@ final class ArbiterConnection {
             }
         }
 
+        /** Keep the old connection if the server or the pool has no other. */
+        private void replaceIfOld() {
+            if (System.nanoTime() - ArbiterConnection.this.replacedAt > MAX_LIFETIME.toNanos()) {
+                ArbiterConnection.this.replacedAt = System.nanoTime();
+                try {
+                    close(ArbiterConnection.this.cached.getAndSet(connect()));
+                }
+                catch (SQLException ex) {
+                    log.debug("Failed to replace the arbiter's connection.", ex);
+                }
+            }
+        }
+
         /** A pool may return the connection that an earlier request has just aborted. */
-        private Connection connect() throws SQLException {
+        private Tracked connect() throws SQLException {
             Connection connection = ArbiterConnection.this.database.getConnection();
             try {
                 connection.setAutoCommit(true);
-                return connection;
             }
             catch (SQLException ex) {
                 JdbcUtils.closeConnection(connection);
                 requireAwaited();
-                return ArbiterConnection.this.database.getConnection();
+                connection = ArbiterConnection.this.database.getConnection();
+            }
+            try {
+                attach(connection);
+                connection.setAutoCommit(true);
+                return ArbiterConnection.this.primary.track(connection);
+            }
+            catch (SQLException | RuntimeException ex) {
+                discard(connection);
+                throw ex;
+            }
+            finally {
+                detach();
             }
         }
 
-        private @Nullable ArbiterRecord run(Connection used) throws SQLException {
+        private @Nullable ArbiterRecord run(Tracked used) throws SQLException {
             boolean reusable = false;
             try {
-                attach(used);
-                used.setAutoCommit(true);
-                Dialect known = ArbiterConnection.this.dialect;
-                known = (known != null) ? known : Dialect.of(used);
-                ArbiterConnection.this.dialect = known;
+                attach(used.connection());
                 // The server gives up first, so that this member learns the cause.
-                SqlSession session = new SqlSession(used, known, this.timeout.multipliedBy(4).dividedBy(5),
-                        SqlSession.Commit::send);
+                SqlSession session = new SqlSession(used.connection(), used.dialect(),
+                        this.timeout.multipliedBy(4).dividedBy(5), SqlSession.Commit::send);
                 session.waitForLocks();
                 ArbiterRecord result = this.request.run(session);
                 reusable = true;
                 return result;
             }
+            catch (SQLException ex) {
+                if (SqlFailure.of(ex) == SqlFailure.READ_ONLY) {
+                    abort(used.connection());
+                }
+                throw ex;
+            }
             finally {
                 detach();
                 if (!reusable || this.abandoned || !ArbiterConnection.this.cached.compareAndSet(null, used)) {
-                    JdbcUtils.closeConnection(used);
+                    close(used);
                 }
             }
         }
@@ -201,13 +268,8 @@ final class ArbiterConnection {
                 ServerSessions.awaitIdle(ArbiterConnection.this.database, this::connection);
                 Connection dead = connection();
                 releasePermit();
-                try {
-                    if (dead != null) {
-                        dead.abort(Runnable::run);
-                    }
-                }
-                catch (SQLException ex) {
-                    log.debug("Failed to abort a database connection.", ex);
+                if (dead != null) {
+                    abort(dead);
                 }
             });
         }

@@ -47,7 +47,7 @@ public record DatabaseIdentity(String server, String name, boolean primary, Stri
         }
         catch (SQLException ex) {
             // Other products also use PostgreSQL's driver.
-            if (beginsTransaction && UNDEFINED_FUNCTION.equals(ex.getSQLState())) {
+            if (UNDEFINED_FUNCTION.equals(ex.getSQLState()) && (beginsTransaction || physical.getAutoCommit())) {
                 return UNSUPPORTED;
             }
             throw ex;

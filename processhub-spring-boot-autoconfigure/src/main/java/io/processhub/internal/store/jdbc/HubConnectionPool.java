@@ -30,10 +30,9 @@ import org.springframework.jdbc.support.JdbcUtils;
  */
 public final class HubConnectionPool extends AbstractDataSource implements AutoCloseable {
 
-    /** How long a connection may be idle before it is validated. */
-    private static final long VALIDATE_AFTER = Duration.ofMillis(500).toNanos();
-
     private final DataSource driver;
+
+    private final PrimaryServer primary;
 
     private final Callable<?> target;
 
@@ -47,9 +46,12 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private volatile boolean closed;
 
-    private volatile long renewedAt = System.nanoTime();
+    private record Pooled(PrimaryServer.Tracked tracked, Object target) {
 
-    private record Pooled(Connection connection, Object target, long openedAt, long usedAt) {
+        Connection connection() {
+            return this.tracked.connection();
+        }
+
     }
 
     /**
@@ -58,7 +60,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
      * @param target identifies what the driver currently connects to; connections to an
      * earlier target are not reused
      */
-    public HubConnectionPool(DataSource driver, Callable<?> target, int size, Duration maxLifetime) {
+    public HubConnectionPool(DataSource driver, PrimaryServer primary, Callable<?> target, int size,
+            Duration maxLifetime) {
+        this.primary = primary;
         this.driver = driver;
         this.target = target;
         this.size = size;
@@ -93,13 +97,12 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     }
 
     private Pooled take(Object current) throws SQLException {
+        this.primary.probe(this.driver);
         for (Pooled pooled = this.idle.poll(); pooled != null; pooled = this.idle.poll()) {
-            long now = System.nanoTime();
-            if (!pooled.target().equals(current) || pooled.openedAt() - this.renewedAt < 0
-                    || now - pooled.openedAt() > this.maxLifetime.toNanos()) {
+            if (!pooled.target().equals(current) || pooled.tracked().isOlderThan(this.maxLifetime)) {
                 JdbcUtils.closeConnection(pooled.connection());
             }
-            else if (now - pooled.usedAt() < VALIDATE_AFTER || pooled.connection().isValid(1)) {
+            else if (pooled.tracked().isCurrent()) {
                 return pooled;
             }
             else {
@@ -107,14 +110,15 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
                 closeIdle();
             }
         }
-        return new Pooled(open(), current, System.nanoTime(), 0);
+        return new Pooled(open(), current);
     }
 
-    private Connection open() throws SQLException {
+    private PrimaryServer.Tracked open() throws SQLException {
         Connection connection = this.driver.getConnection();
         try {
             connection.setAutoCommit(true);
-            Dialect dialect = Dialect.of(connection);
+            PrimaryServer.Tracked tracked = this.primary.track(connection);
+            Dialect dialect = tracked.dialect();
             // PostgreSQL gets no session settings, because PgBouncer would pass them on
             // to the application.
             if (dialect != Dialect.POSTGRESQL) {
@@ -125,7 +129,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
                     statement.execute("set session innodb_lock_wait_timeout = 1, lock_wait_timeout = 1");
                 }
             }
-            return connection;
+            return tracked;
         }
         catch (SQLException | RuntimeException ex) {
             JdbcUtils.closeConnection(connection);
@@ -145,7 +149,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     /** Reuse none of the current connections, including those that are borrowed. */
     void renew() {
-        this.renewedAt = System.nanoTime();
+        this.primary.renew();
     }
 
     /** Close the idle connections, which an outage has probably broken too. */
@@ -201,8 +205,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         private void release() throws SQLException {
             try {
                 if (!this.pooled.connection().isClosed()) {
-                    HubConnectionPool.this.idle.push(new Pooled(this.pooled.connection(), this.pooled.target(),
-                            this.pooled.openedAt(), System.nanoTime()));
+                    HubConnectionPool.this.idle.push(this.pooled);
                 }
             }
             finally {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcArbiter implements Arbiter {
 
-    /** A later response to a read could not renew a lease of the usual duration. */
+    /** Short, so that a dead connection is soon replaced. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
     private final String table;
@@ -54,20 +54,22 @@ public final class JdbcArbiter implements Arbiter {
      * @param limit the timeout of each request
      */
     public JdbcArbiter(DataSource database, DurableTables tables, String hubId, Duration limit) {
-        this(database, tables, hubId, limit, false);
+        this(database, PrimaryServer.of(database), tables, hubId, limit, false);
     }
 
     /**
      * Create the arbiter of one hub.
-     * @param separateReads whether to open a second connection, so that reads do not wait
-     * for slow commits
+     * @param unpooled whether each connection is a new one. A second one then keeps reads
+     * from waiting for slow commits.
      */
-    public JdbcArbiter(DataSource database, DurableTables tables, String hubId, Duration limit, boolean separateReads) {
+    public JdbcArbiter(DataSource database, PrimaryServer primary, DurableTables tables, String hubId, Duration limit,
+            boolean unpooled) {
         this.table = tables.arbiterTable();
         this.hubId = hubId;
         this.limit = limit;
-        this.writer = new ArbiterConnection(database, "processhub-arbiter-" + hubId);
-        this.reader = separateReads ? new ArbiterConnection(database, "processhub-arbiter-" + hubId) : this.writer;
+        this.writer = new ArbiterConnection(database, unpooled, primary, "processhub-arbiter-" + hubId);
+        this.reader = unpooled ? new ArbiterConnection(database, true, primary, "processhub-arbiter-" + hubId)
+                : this.writer;
     }
 
     @Override
@@ -76,8 +78,13 @@ public final class JdbcArbiter implements Arbiter {
             long end = System.nanoTime() + this.limit.toNanos();
             while (true) {
                 try {
-                    write(session, question);
-                    return read(session, "");
+                    long begin = System.nanoTime();
+                    // MariaDB can report success when the timeout ends its wait for a
+                    // replica.
+                    boolean committed = write(session, question) > 0
+                            && System.nanoTime() - begin < session.timeout().toNanos();
+                    VoterSet next = question.next();
+                    return read(session, !committed ? -1 : (next != null) ? next.term().ballot() : question.number());
                 }
                 catch (SQLException ex) {
                     // Members that update the row together can cause a serialization
@@ -92,20 +99,21 @@ public final class JdbcArbiter implements Arbiter {
 
     @Override
     public CompletionStage<@Nullable ArbiterRecord> read() {
-        return this.reader.execute((session) -> read(session, " and " + session.dialect().isPrimary()), READ_TIMEOUT);
+        return this.reader.execute((session) -> read(session, -1), READ_TIMEOUT);
     }
 
-    private void write(SqlSession session, Effect.CallArbiter question) throws SQLException {
+    /** Return the number of rows that the request has changed. */
+    private int write(SqlSession session, Effect.CallArbiter question) throws SQLException {
         VoterSet next = question.next();
-        if (next == null && question.number() > 0) {
-            confirm(session, question);
+        if (next != null) {
+            return (question.number() == 0) ? insert(session, question, next) : replace(session, question, next);
         }
-        else if (next != null && question.number() == 0) {
-            insert(session, question, next);
+        if (question.touches()) {
+            return session.update(new Sql(
+                    "update " + this.table + " set confirmed_at = confirmed_at + 1 where hub_id = ? and ruling = ?",
+                    this.hubId, question.number()));
         }
-        else if (next != null) {
-            replace(session, question, next);
-        }
+        return (question.number() > 0) ? confirm(session, question) : 0;
     }
 
     /**
@@ -113,9 +121,9 @@ public final class JdbcArbiter implements Arbiter {
      * stored time, for example after being set back, 1 ms is added so that the timestamp
      * still changes.
      */
-    private void confirm(SqlSession session, Effect.CallArbiter question) throws SQLException {
+    private int confirm(SqlSession session, Effect.CallArbiter question) throws SQLException {
         String now = session.dialect().millis();
-        session.update(new Sql(
+        return session.update(new Sql(
                 "update " + this.table + " set seen = ?, confirmed_at = case when confirmed_at = " + now
                         + " then confirmed_at + 1 else " + now + " end where hub_id = ? and ruling = ?",
                 Math.max(1, timeoutMillis(question)), this.hubId, question.number()));
@@ -125,9 +133,9 @@ public final class JdbcArbiter implements Arbiter {
         return Math.toIntExact(question.timeout().toMillis());
     }
 
-    private void insert(SqlSession session, Effect.CallArbiter question, VoterSet next) throws SQLException {
+    private int insert(SqlSession session, Effect.CallArbiter question, VoterSet next) throws SQLException {
         try {
-            session
+            return session
                 .update(new Sql(
                         "insert into " + this.table + " (seen, ruling, voters, epoch_floor, hub_id, confirmed_at)"
                                 + " values (?, ?, ?, ?, ?, " + session.dialect().millis() + ")",
@@ -138,6 +146,7 @@ public final class JdbcArbiter implements Arbiter {
                 throw ex;
             }
             // Another member inserted the row first.
+            return 0;
         }
     }
 
@@ -146,30 +155,30 @@ public final class JdbcArbiter implements Arbiter {
                 || String.valueOf(failure.getSQLState()).startsWith("23");
     }
 
-    private void replace(SqlSession session, Effect.CallArbiter question, VoterSet next) throws SQLException {
+    private int replace(SqlSession session, Effect.CallArbiter question, VoterSet next) throws SQLException {
         Sql update = new Sql(
                 "update " + this.table + " set seen = ?, ruling = ?, voters = ?, epoch_floor = ?, confirmed_at = "
                         + session.dialect().millis() + " where hub_id = ?",
                 values(question, next))
             .add(new Sql(" and ruling = ?", question.number()));
         Instant confirmedAt = question.confirmedAt();
-        session.update((confirmedAt != null) ? update.add(new Sql(" and confirmed_at = ?", confirmedAt.toEpochMilli()))
-                : update);
+        return session.update((confirmedAt != null)
+                ? update.add(new Sql(" and confirmed_at = ?", confirmedAt.toEpochMilli())) : update);
     }
 
     private Object[] values(Effect.CallArbiter question, VoterSet next) {
         return new Object[] { -timeoutMillis(question), next.term().ballot(), text(next), next.floor(), this.hubId };
     }
 
-    private @Nullable ArbiterRecord read(SqlSession session, String condition) throws SQLException {
+    /** Read the record, given the number that this request has committed or else -1. */
+    private @Nullable ArbiterRecord read(SqlSession session, long committed) throws SQLException {
         List<ArbiterRecord> found = session.query(new Sql("select ruling, voters, epoch_floor, seen, confirmed_at, "
-                + session.dialect().millis() + " from " + this.table + " where hub_id = ?" + condition, this.hubId),
-                (row) -> {
+                + session.dialect().millis() + " from " + this.table + " where hub_id = ?", this.hubId), (row) -> {
                     int seen = row.getInt(4);
                     return new ArbiterRecord(
                             VoterSet.arbitrated(row.getLong(1), voters(row.getString(2)), row.getLong(3)), seen > 0,
                             Instant.ofEpochMilli(row.getLong(5)), Instant.ofEpochMilli(row.getLong(6)),
-                            Duration.ofMillis((seen == 1) ? 0 : Math.abs(seen)));
+                            Duration.ofMillis((seen == 1) ? 0 : Math.abs(seen)), row.getLong(1) == committed);
                 });
         return found.isEmpty() ? null : found.getFirst();
     }

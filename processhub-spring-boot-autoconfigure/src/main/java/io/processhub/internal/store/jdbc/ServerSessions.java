@@ -135,7 +135,7 @@ final class ServerSessions {
             long id = (connection != null) ? idOf(physical(connection)) : -1;
             boolean busy = false;
             while (id >= 0 && waiting.get() == connection) {
-                busy = check(source, id).orElse(busy);
+                busy = inspect(source, (other) -> isBusy(other, id)).orElse(busy);
                 if (!busy) {
                     return;
                 }
@@ -150,15 +150,31 @@ final class ServerSessions {
         }
     }
 
-    private static Optional<Boolean> check(DataSource source, long id) throws InterruptedException {
-        FutureTask<Boolean> query = new FutureTask<>(() -> isBusy(source, id));
-        CHECK.lockInterruptibly();
+    /** A query on a connection of its own. */
+    interface Inspection<T> {
+
+        T run(Connection connection) throws SQLException;
+
+    }
+
+    /** Run a query on a new connection. The result is empty if it fails or times out. */
+    static <T> Optional<T> inspect(DataSource source, Inspection<T> inspection) {
+        FutureTask<T> query = new FutureTask<>(() -> {
+            try (Connection connection = source.getConnection()) {
+                return inspection.run(connection);
+            }
+        });
+        CHECK.lock();
         try {
             Threads.virtual("processhub-session-check").start(query);
             return Optional.of(RunningTime.get(query, INTERVAL));
         }
         catch (ExecutionException | TimeoutException ex) {
-            log.debug("Failed to look for the session of a connection.", ex);
+            log.debug("Failed to inspect the database server.", ex);
+            return Optional.empty();
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
             return Optional.empty();
         }
         finally {
@@ -167,11 +183,10 @@ final class ServerSessions {
         }
     }
 
-    private static boolean isBusy(DataSource source, long id) throws SQLException {
-        try (Connection connection = source.getConnection();
-                PreparedStatement statement = connection.prepareStatement((Dialect.of(connection) == Dialect.POSTGRESQL)
-                        ? "select 1 from pg_stat_activity where pid = ? and state = 'active' and wait_event_type is distinct from 'Client' and pid <> pg_backend_pid()"
-                        : "select 1 from information_schema.processlist where id = ? and command <> 'Sleep' and id <> connection_id()")) {
+    private static boolean isBusy(Connection connection, long id) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement((Dialect.of(connection) == Dialect.POSTGRESQL)
+                ? "select 1 from pg_stat_activity where pid = ? and state = 'active' and wait_event_type is distinct from 'Client' and pid <> pg_backend_pid()"
+                : "select 1 from information_schema.processlist where id = ? and command <> 'Sleep' and id <> connection_id()")) {
             statement.setLong(1, id);
             try (ResultSet row = statement.executeQuery()) {
                 return row.next();

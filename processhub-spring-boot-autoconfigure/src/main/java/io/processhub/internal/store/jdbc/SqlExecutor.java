@@ -280,6 +280,10 @@ public final class SqlExecutor {
                         pause(describe(ex), PAUSE_AFTER_ERROR);
                     }
                 }
+                else if (kind == SqlFailure.READ_ONLY) {
+                    // The application's pool would keep it after the primary has moved.
+                    abort();
+                }
                 throw ex;
             }
             finally {

@@ -4,8 +4,14 @@ import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTimeoutException;
+import java.sql.SQLWarning;
 import java.util.Objects;
 import java.util.Set;
+
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
 
 /** The kinds of database errors that the stores handle differently. */
 enum SqlFailure {
@@ -37,6 +43,11 @@ enum SqlFailure {
 
     private static final Set<Integer> READ_ONLY_CODES = Set.of(1290, 1792, 1836);
 
+    /**
+     * The server's function that has issued a warning, as PostgreSQL's driver reports it.
+     */
+    private static final String ROUTINE = "serverErrorMessage.routine";
+
     static SqlFailure of(SQLException failure) {
         String state = Objects.requireNonNullElse(failure.getSQLState(), "08");
         if (CONFLICT_STATES.contains(state) || CONFLICT_CODES.contains(failure.getErrorCode())) {
@@ -49,6 +60,20 @@ enum SqlFailure {
                 || failure instanceof SQLRecoverableException || failure instanceof SQLNonTransientConnectionException
                 || failure instanceof SQLTimeoutException;
         return unavailable ? UNAVAILABLE : REJECTED;
+    }
+
+    /**
+     * Fail if PostgreSQL has stopped waiting for its synchronous standby. It then only
+     * warns, although a failover may lose the commit.
+     */
+    static void requireReplicated(@Nullable SQLWarning warnings) throws SQLException {
+        for (SQLWarning warning = warnings; warning != null; warning = warning.getNextWarning()) {
+            // The message depends on the server's language.
+            BeanWrapper details = new BeanWrapperImpl(warning);
+            if (details.isReadableProperty(ROUTINE) && "SyncRepWaitForLSN".equals(details.getPropertyValue(ROUTINE))) {
+                throw new SQLException("no standby has confirmed the commit (" + warning.getMessage() + ")", "08007");
+            }
+        }
     }
 
     static boolean isDuplicateKey(SQLException failure) {

@@ -117,6 +117,10 @@ public final class SqlSession {
         return this.connection;
     }
 
+    Duration timeout() {
+        return this.timeout;
+    }
+
     public Dialect dialect() {
         return this.dialect;
     }
@@ -210,6 +214,9 @@ public final class SqlSession {
                 else if (!hasRows) {
                     count += statement.getUpdateCount();
                 }
+            }
+            if (wrapped) {
+                SqlFailure.requireReplicated(statement.getWarnings());
             }
             return count;
         }
@@ -389,7 +396,11 @@ public final class SqlSession {
 
     void commit() throws SQLException {
         this.guard.commit(() -> {
+            this.connection.clearWarnings();
             this.connection.commit();
+            if (this.dialect == Dialect.POSTGRESQL) {
+                SqlFailure.requireReplicated(this.connection.getWarnings());
+            }
             return 0;
         });
     }

@@ -105,7 +105,7 @@ abstract class ArbiterContract {
 
     @Test
     void aReadOnItsOwnConnectionSeesTheLatestRecord() {
-        JdbcArbiter reader = new JdbcArbiter(this.database, TABLES, this.hub, TIMEOUT, true);
+        JdbcArbiter reader = new JdbcArbiter(this.database, new PrimaryServer(), TABLES, this.hub, TIMEOUT, true);
         try {
             for (long number = 1; number <= 2; number++) {
                 VoterSet next = voterSet(number, "a");
@@ -132,6 +132,19 @@ abstract class ArbiterContract {
             }).toArray(Runnable[]::new));
             assertThat(winners).hasSize(1);
         }
+    }
+
+    @Test
+    void onlyAWriteToTheCurrentRecordIsACommitAndATouchConfirmsNothing() {
+        ArbiterRecord written = Objects.requireNonNull(ask(this.one, 0, voterSet(1, "a"), TIMEOUT));
+        assertThat(written.committed()).isTrue();
+        assertThat(ask(this.other, READ)).matches((read) -> !read.isProven());
+        assertThat(ask(this.other, CallArbiter.touch(2))).matches((read) -> !read.isProven());
+        assertThat(ask(this.other, 0, voterSet(1, "b"), TIMEOUT)).matches((read) -> !read.isProven());
+        assertThat(ask(this.other, CallArbiter.touch(1)))
+            .extracting(ArbiterRecord::committed, ArbiterRecord::seen, ArbiterRecord::confirmedAt,
+                    ArbiterRecord::timeout)
+            .containsExactly(true, false, written.confirmedAt().plusMillis(1), TIMEOUT);
     }
 
     @Test

@@ -1,0 +1,138 @@
+package io.processhub.internal.store.jdbc;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+
+import javax.sql.DataSource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.durability.DurableTables;
+import io.processhub.internal.protocol.Effect.CallArbiter;
+import io.processhub.internal.protocol.VoterSet;
+import io.processhub.support.DatabaseEndpoint;
+import io.processhub.support.MariaDbServer;
+import io.processhub.support.MySqlServer;
+import io.processhub.support.PostgresServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
+import static org.awaitility.Awaitility.await;
+
+/** The hub's connections use only the primary server, even if they only read. */
+@Tag("extended")
+class PrimaryServerTest {
+
+    private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final PrimaryServer primary = new PrimaryServer();
+
+    @Test
+    void connectionsFollowTheNameAwayFromAPrimaryThatDoesNotKnowOfItsSuccessor() throws IOException {
+        try (PostgresServer former = PostgresServer.startOrSkip();
+                PostgresServer standby = former.startReplica(false);
+                DatabaseEndpoint name = new DatabaseEndpoint(former.url())) {
+            standby.promote();
+            createRecord(former.database(), 1);
+            createRecord(standby.database(), 2);
+            try (Readers readers = readers(new DriverManagerDataSource(name.url()))) {
+                readers.awaitRecord(1);
+                name.switchTo(standby.url());
+                readers.awaitRecord(2);
+            }
+        }
+    }
+
+    @Test
+    void aPostgresStandbyIsRejectedUntilItIsPromoted() {
+        try (PostgresServer server = PostgresServer.startOrSkip()) {
+            createRecord(server.database(), 1);
+            try (PostgresServer standby = server.startReplica(false); Readers readers = readers(standby.database())) {
+                assertRejectedUntil(readers, standby::promote);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "mariadb", "mysql" })
+    void openConnectionsLeaveAMariaDbServerThatBecomesReadOnly(String driver) {
+        try (MariaDbServer server = MariaDbServer.startOrSkip()) {
+            assertRejectedWhileReadOnly(server.database(driver));
+        }
+    }
+
+    @Test
+    void openConnectionsLeaveAMySqlServerThatBecomesReadOnly() {
+        try (MySqlServer server = MySqlServer.startOrSkip(); HikariDataSource pool = server.pool("")) {
+            assertRejectedWhileReadOnly(new DriverManagerDataSource(pool.getJdbcUrl(), "root", ""));
+        }
+    }
+
+    private void assertRejectedWhileReadOnly(DataSource database) {
+        createRecord(database, 1);
+        try (Readers readers = readers(database)) {
+            readers.awaitRecord(1);
+            new JdbcTemplate(database).execute("set global read_only = on");
+            assertRejectedUntil(readers, () -> new JdbcTemplate(database).execute("set global read_only = off"));
+        }
+    }
+
+    private void assertRejectedUntil(Readers readers, Runnable promotion) {
+        await().untilAsserted(() -> {
+            assertThatRuntimeException().isThrownBy(readers::readByArbiter).withMessageContaining("not the primary");
+            assertThatRuntimeException().isThrownBy(readers::readByStore).withMessageContaining("not the primary");
+        });
+        assertThat(this.primary.problem()).contains("not the primary");
+        promotion.run();
+        readers.awaitRecord(1);
+        assertThat(this.primary.problem()).isNull();
+    }
+
+    private static void createRecord(DataSource database, long number) {
+        TABLES.createForArbiter(database);
+        JdbcArbiter arbiter = new JdbcArbiter(database, TABLES, "hub", TIMEOUT);
+        VoterSet empty = VoterSet.arbitrated(number, new LinkedHashMap<>(), 0);
+        assertThat(arbiter.ask(new CallArbiter(0, empty, Duration.ZERO))).succeedsWithin(TIMEOUT).isNotNull();
+        arbiter.release();
+    }
+
+    private Readers readers(DataSource database) {
+        return new Readers(new JdbcArbiter(database, this.primary, TABLES, "hub", TIMEOUT, true),
+                new HubConnectionPool(database, this.primary, () -> database, 2, Duration.ofHours(1)));
+    }
+
+    private record Readers(JdbcArbiter arbiter, HubConnectionPool pool) implements AutoCloseable {
+
+        long readByArbiter() {
+            return this.arbiter.read().toCompletableFuture().join().number();
+        }
+
+        long readByStore() {
+            return new SqlExecutor(this.pool, TIMEOUT)
+                .execute((session) -> session.query(new Sql("select ruling from " + TABLES.arbiterTable()),
+                        (row) -> row.getLong(1)))
+                .getFirst();
+        }
+
+        void awaitRecord(long number) {
+            await().ignoreExceptions().until(() -> readByArbiter() == number && readByStore() == number);
+        }
+
+        @Override
+        public void close() {
+            this.arbiter.release();
+            this.pool.close();
+        }
+
+    }
+
+}
