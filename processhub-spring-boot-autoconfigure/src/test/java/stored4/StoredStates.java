@@ -6,7 +6,7 @@ import io.processhub.State;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Import;
 
-/** The application that stored {@code durable-h2-c429e318.sql}. */
+/** The application that stored the dumps of c429e318 and c212cecf. */
 @EnableAutoConfiguration
 @Import({ StoredStates.Wallet.class, StoredStates.Counter.class })
 public class StoredStates {

@@ -1,24 +1,29 @@
 package io.processhub.internal.message;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
 import io.processhub.CallOptions;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.support.PostgresServer;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import stored4.StoredStates;
 import stored4.StoredStates.WalletApi;
 
+import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Starts a member on the database dump of c429e318. */
+/** Starts a member on the database dumps of c429e318 and c212cecf. */
 class ReleasedMessagesClusterTest {
 
     @Test
@@ -26,10 +31,24 @@ class ReleasedMessagesClusterTest {
         String url = AccountCluster.h2();
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url, "sa", ""));
         jdbc.execute("runscript from 'classpath:/released/durable-h2-c429e318.sql'");
+        assertIntact(url, jdbc, "2026-12-29T11:00:00Z");
+    }
+
+    @Tag("extended")
+    @Test
+    void aBackupOfARunningMemberWithThePresetIsRead() throws IOException {
+        try (PostgresServer server = PostgresServer.startOrSkip()) {
+            JdbcTemplate jdbc = new JdbcTemplate(server.database());
+            jdbc.execute(new ClassPathResource("released/durable-postgresql-c212cecf.sql").getContentAsString(StandardCharsets.UTF_8));
+            assertIntact(server.url(), jdbc, "2026-12-30T11:00:00Z", "processhub.preset=database");
+        }
+    }
+
+    private static void assertIntact(String url, JdbcTemplate jdbc, String now, String... properties) {
         try (ClusterTestKit kit = ClusterTestKit.of(StoredStates.class)
-            .clock(new TestClock(Instant.parse("2026-12-29T11:00:00Z")))
+            .clock(new TestClock(Instant.parse(now)))
             .properties("spring.datasource.url=" + url, "processhub.hub-id=stored", "processhub.durability.store=jdbc")
-            .start(1)) {
+            .properties(properties).start(1)) {
             ProcessHubTemplate hub = kit.hub();
             await().untilAsserted(
                     () -> assertThat(jdbc.queryForList("select status from PROCESSHUB_MESSAGE", String.class))

@@ -11,9 +11,12 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.durability.DurableTables;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import stored.Stored;
+
+import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -55,6 +58,14 @@ class H2TransactionMigrationClusterTest extends TransactionMigrationContract {
                 }
             });
         }
+    }
+
+    /** The dump has its schedule in the entity table. */
+    @Test
+    void theSameDataOfE946f6d5IsRead() {
+        new JdbcTemplate(this.database).execute("runscript from 'classpath:/released/durable-h2-e946f6d5.sql'");
+        this.clock.advance(Duration.ofDays(4));
+        run(Stored.WithHandover.class, (hub) -> assertAlarmFires(hub.entity(Stored.WalletApi.class, "alarmed")));
     }
 
     private void assertAlarmFires(Stored.WalletApi wallet) {
