@@ -1,5 +1,6 @@
 package io.processhub.internal.quorum;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Objects;
@@ -22,6 +23,9 @@ final class Resignations {
 
     /** Lease durations for which a leaving voter first waits for a new record. */
     private static final int DELAY_LEASES = 2;
+
+    /** The same for a voter that still has children while another one leaves. */
+    private static final int HANDOVER_LEASES = 10;
 
     /** Lease durations for which it then waits for the acknowledgments. */
     private static final int TIMEOUT_LEASES = 10;
@@ -71,9 +75,8 @@ final class Resignations {
             return;
         }
         this.leavingSince = Objects.requireNonNullElse(this.leavingSince, this.member.now());
-        if (!hasResigned() && this.member.hasRunFor(this.times.duration().multipliedBy(DELAY_LEASES), this.leavingSince)
-                && this.lease.holdsNothing() && this.lease.allAwaitEvicted(present) && hasSuccessor(present)
-                && !hasBoundOthers(present)) {
+        if (!hasResigned() && this.member.hasRunFor(delay(), this.leavingSince) && !reliesOnCommits()
+                && this.lease.allAwaitEvicted(present) && hasSuccessor(present) && !hasBoundOthers(present)) {
             this.voting.resign(this.member.self());
             this.resignedAt = this.member.now();
             this.member.info(
@@ -84,6 +87,25 @@ final class Resignations {
                 .forEach((other) -> this.member.send(other.node(), new VotingMessage.Resignation(this.member.self(),
                         this.member.membership().self().node(), present)));
         }
+    }
+
+    /**
+     * A member that has resigned needs every vote to hand over its children, so it gives
+     * that some time if another voter is leaving too. It does not wait for all children,
+     * because the end of its shutdown would then suspend those of the others.
+     */
+    private Duration delay() {
+        boolean atRisk = !this.lease.holdsNothing()
+                && (this.voting.voters().size() < Objects.requireNonNull(this.voting.voterSet()).voters().size()
+                        || this.member.membership().others().stream().anyMatch(Member::isLeaving));
+        return this.times.duration().multipliedBy(atRisk ? HANDOVER_LEASES : DELAY_LEASES);
+    }
+
+    /**
+     * Return whether a voter is silent, so that only commits keep the children running.
+     */
+    private boolean reliesOnCommits() {
+        return !this.lease.holdsNothing() && this.member.hasRunFor(this.times.duration(), this.lease.confirmedAt());
     }
 
     private boolean hasSuccessor(VoterSet present) {

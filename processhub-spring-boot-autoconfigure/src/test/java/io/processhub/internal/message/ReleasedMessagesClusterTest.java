@@ -39,7 +39,8 @@ class ReleasedMessagesClusterTest {
     void aBackupOfARunningMemberWithThePresetIsRead() throws IOException {
         try (PostgresServer server = PostgresServer.startOrSkip()) {
             JdbcTemplate jdbc = new JdbcTemplate(server.database());
-            jdbc.execute(new ClassPathResource("released/durable-postgresql-c212cecf.sql").getContentAsString(StandardCharsets.UTF_8));
+            jdbc.execute(new ClassPathResource("released/durable-postgresql-c212cecf.sql")
+                .getContentAsString(StandardCharsets.UTF_8));
             assertIntact(server.url(), jdbc, "2026-12-30T11:00:00Z", "processhub.preset=database");
         }
     }
@@ -48,7 +49,8 @@ class ReleasedMessagesClusterTest {
         try (ClusterTestKit kit = ClusterTestKit.of(StoredStates.class)
             .clock(new TestClock(Instant.parse(now)))
             .properties("spring.datasource.url=" + url, "processhub.hub-id=stored", "processhub.durability.store=jdbc")
-            .properties(properties).start(1)) {
+            .properties(properties)
+            .start(1)) {
             ProcessHubTemplate hub = kit.hub();
             await().untilAsserted(
                     () -> assertThat(jdbc.queryForList("select status from PROCESSHUB_MESSAGE", String.class))

@@ -298,6 +298,27 @@ class SlowMembersSimulationTest {
         });
     }
 
+    /**
+     * The shutdown timeout, or the orchestrator, ends them before their work has ended.
+     */
+    @ParameterizedTest
+    @CsvSource({ "1, 3000", "2, 11000" })
+    void membersThatCannotHandOverDuringAnOutageStopNobodyElse(int count, int millis) {
+        Seeds.run(6, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 3);
+            List<SimNode> leaving = tenants.nodes().stream().skip(Math.floorMod(seed, 2)).limit(count).toList();
+            tenants.stage.simulation().setup().slowDownWork();
+            tenants.arbiter().outage(Duration.ofSeconds(40));
+            tenants.watch(1500);
+            leaving.forEach(SimNode::drain);
+            tenants.watch(millis);
+            leaving.stream().filter(SimNode::isAlive).forEach(tenants.stage.simulation()::kill);
+            tenants.watch(45_000);
+            tenants.assertWaitedAtMost(0, leaving.toArray(SimNode[]::new));
+            assertThat(tenants.allRunWithin(0)).isTrue();
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(ints = { 2, 3 })
     void aKilledMemberIsReplacedWithinTwoSecondsAndAVanishedOneWithinFifteen(int members) {

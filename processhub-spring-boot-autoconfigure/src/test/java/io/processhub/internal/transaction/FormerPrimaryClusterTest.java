@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.stream.IntStream;
 
@@ -46,14 +48,16 @@ import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 import static org.awaitility.Awaitility.await;
 
 /**
- * After a failover or a switchover, the former primary can still be read. Each member has
- * its own name for the database, which moves when the test says so.
+ * After a failover or a switchover, the former primary can still be read, or is away.
+ * Each member has its own name for the database, which moves when the test says so.
  */
 @Tag("extended")
 @ExtendWith(OutputCaptureExtension.class)
 class FormerPrimaryClusterTest {
 
     private static final int CHILDREN = 12;
+
+    private static final Duration OUTAGE_AFTER_STOP = Duration.ofSeconds(5);
 
     private final ClusterTestKit kit = ClusterTestKit.of(Accounts.class)
         .properties("processhub.preset=database", "processhub.cluster.silence-timeout=10s",
@@ -158,6 +162,45 @@ class FormerPrimaryClusterTest {
         assertThat(this.waits.get(this.kit.members().getFirst().hub()).get()).as("wait of the other member's children")
             .isLessThan(3000);
         add(this.kit.members().getFirst(), 2);
+    }
+
+    /**
+     * The leaving member cannot hand over a child whose transaction waits for the
+     * database.
+     */
+    @Test
+    void aMemberThatStopsWhileTheDatabaseIsAwayDelaysNoOtherChildren() throws Exception {
+        PostgresServer primary = use(PostgresServer.startOrSkip());
+        this.kit.properties("processhub.shutdown-timeout=4s");
+        start(primary.url(), 3);
+        TestMember leaving = this.kit.awaitRunning("c0");
+        CountDownLatch running = new CountDownLatch(1);
+        String hanging = script((account) -> {
+            account.add(1);
+            while (true) {
+                account.jdbc().execute("select pg_sleep(0.1)");
+                running.countDown();
+            }
+        });
+        Thread.startVirtualThread(
+                new FutureTask<>(() -> leaving.hub().client(Account.class, "c0").transactional(hanging)));
+        running.await();
+        this.names.forEach(DatabaseEndpoint::vanish);
+        this.waits.clear();
+        Thread stop = Thread.startVirtualThread(() -> this.kit.leave(leaving));
+        try {
+            await().until(() -> this.kit.members()
+                .stream()
+                .allMatch((member) -> member == leaving || member.hub().members().size() == 2));
+            Thread.sleep(OUTAGE_AFTER_STOP);
+        }
+        finally {
+            this.names.forEach((name) -> name.switchTo(primary.url()));
+            stop.join();
+        }
+        await().until(() -> IntStream.range(0, CHILDREN).allMatch((i) -> this.kit.running("c" + i).size() == 1));
+        assertThat(this.kit.members())
+            .allSatisfy((member) -> assertThat(this.waits.get(member.hub()).get()).isLessThan(3000));
     }
 
     /** Block the event loop of a member at its next renewal. */
