@@ -67,6 +67,8 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
         String increment = script((a) -> a.state()
             .update(new Accounts.Entries(List.of(0L)),
                     (old) -> new Accounts.Entries(List.of(old.amounts().getFirst() + 1))));
+        // Autovacuum would otherwise add the cleanup after earlier tests to the log.
+        this.cluster.jdbc().execute("vacuum");
         String position = "select pg_current_wal_insert_lsn() - '0/0'";
         long before = this.cluster.jdbc().queryForObject(position, Long.class);
         for (int i = 0; i <= calls; i++) {
