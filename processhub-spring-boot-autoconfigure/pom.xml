@@ -16,6 +16,9 @@
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <!-- Cuts the Kotlin compile time to a third if nothing has changed. -->
     <kotlin.compiler.incremental>true</kotlin.compiler.incremental>
+    <!-- Lets a build test only the modules that depend on this one. -->
+    <processhub.library.skip-tests>false</processhub.library.skip-tests>
+    <maven.test.skip>${processhub.library.skip-tests}</maven.test.skip>
     <!-- .ci/run replaces this with the built jar. -->
     <processhub.tests.classes>${project.build.outputDirectory}</processhub.tests.classes>
   </properties>

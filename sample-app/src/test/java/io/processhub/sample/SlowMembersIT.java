@@ -401,23 +401,24 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void allChildrenRunWithinTwoSecondsOfAKill() throws Exception {
-        killTwoOfThree("kill", (_) -> {
+        killTwoOfThree("kill", AFTER_KILL, (_) -> {
         });
     }
 
+    /** The JVMs are fresh, and the takeover overlaps with Hazelcast's repartitioning. */
     @Tag("long")
     @Test
-    void aThousandRangesDelayNoTakeoverBeyondTwoSeconds() throws Exception {
-        killTwoOfThree("kill-ranges", TenantDeployment::startAllRanges);
+    void aThousandRangesDelayNoTakeoverBeyondThreeSeconds() throws Exception {
+        killTwoOfThree("kill-ranges", Duration.ofSeconds(3),  TenantDeployment::startAllRanges);
     }
 
-    private void killTwoOfThree(String name, Consumer<TenantDeployment> preparation) throws Exception {
+    private void killTwoOfThree(String name, Duration limit, Consumer<TenantDeployment> preparation) throws Exception {
         try (TenantDeployment platform = new TenantDeployment(name, 3)) {
             Instance oldest = platform.deploy(1).getFirst();
             Instance younger = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS).getLast();
             preparation.accept(platform);
-            assertTakeover(platform, "kill -9 of the oldest of three", oldest, () -> platform.kill(oldest), AFTER_KILL);
-            assertTakeover(platform, "kill -9 of one of two", younger, () -> platform.kill(younger), AFTER_KILL);
+            assertTakeover(platform, "kill -9 of the oldest of three", oldest, () -> platform.kill(oldest), limit);
+            assertTakeover(platform, "kill -9 of one of two", younger, () -> platform.kill(younger), limit);
         }
     }
 

@@ -1,0 +1,63 @@
+name: Parts
+
+on:
+  workflow_call:
+    inputs:
+      script:
+        description: The script in .ci
+        required: true
+        type: string
+      parts:
+        description: A JSON array of its parts, each of which becomes a job
+        required: true
+        type: string
+      timeout:
+        description: The timeout of each job in minutes
+        required: true
+        type: number
+
+permissions:
+  contents: read
+
+jobs:
+  part:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(inputs.parts) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ inputs.timeout }}
+    # The scripts install Debian packages, and the fault suite creates network namespaces.
+    container:
+      image: debian:12
+      options: --privileged --init --shm-size=1g
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install the tools that the setup steps and the tests assume
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git jq procps unzip
+      - uses: actions/checkout@v5
+        with:
+          # The tests of rolling upgrades build the previous release from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Let Git read the checkout, which belongs to the runner's user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Install micromamba, with which the scripts install programs that Debian lacks
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/${{ inputs.script }} ${{ matrix.part }}
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-reports-${{ matrix.part }}
+          path: |
+            **/target/*-reports/
+            sample-app/target/members/
