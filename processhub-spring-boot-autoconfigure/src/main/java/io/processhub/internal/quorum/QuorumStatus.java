@@ -223,7 +223,7 @@ public final class QuorumStatus {
         this.awaitingAbsentVoters = !this.everHeld && this.voterSets.isAwaitingAbsentVoters();
         this.mayBeReplaced = this.everHeld && this.voterSets.mayBeReplaced();
         this.cutOff = this.mayBeReplaced && !this.lease.isValid()
-                && this.member.hasRunFor(this.times.resumeGrace(), this.lease.until());
+                && this.member.hasRunFor(cutOffDelay(), this.lease.until());
         publish();
         updateMergePreference();
         if (before != this.held) {
@@ -235,6 +235,15 @@ public final class QuorumStatus {
                     + ". No children will run on this member until there is a quorum." + describeSilentVoters());
         }
         return before != this.held;
+    }
+
+    /**
+     * A silent voter evicts this one only after the removal timeout. Until half of that,
+     * a pause during a database outage must not take all members out of service.
+     */
+    private Duration cutOffDelay() {
+        return (this.voting.mayVote() && !this.voterSets.isContested()) ? this.times.removalTimeout().dividedBy(2)
+                : this.times.resumeGrace();
     }
 
     private boolean isInGrace() {

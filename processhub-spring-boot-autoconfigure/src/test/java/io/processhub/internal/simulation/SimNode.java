@@ -225,6 +225,10 @@ final class SimNode {
         return this.mapCalls.lostCalls();
     }
 
+    boolean isCutOff() {
+        return this.coordinator.isCutOff();
+    }
+
     Quorum quorum() {
         return this.coordinator.quorum();
     }

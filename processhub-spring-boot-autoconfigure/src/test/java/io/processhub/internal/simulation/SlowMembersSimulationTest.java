@@ -175,6 +175,22 @@ class SlowMembersSimulationTest {
     }
 
     @Test
+    void aMemberWithAFormerPrimaryIsCutOffBeforeTheTakeoverButNotByAShortSilence() {
+        Seeds.run(3, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 2);
+            SimNode isolated = tenants.nodes().getFirst();
+            SimNode other = tenants.nodes().getLast();
+            tenants.arbiter()
+                .depose(SimArbiter.Deposed.values()[Math.floorMod(seed, 3)], Map.of(isolated, Duration.ofMinutes(1)));
+            tenants.isolate(isolated, Duration.ofMinutes(1));
+            assertThat(tenants.stage.advanceUntil(5000, isolated::isCutOff)).isFalse();
+            tenants.stage.await("the eviction", () -> other.quorum().required() == 1);
+            assertThat(isolated.isCutOff()).isTrue();
+            assertThat(other.isCutOff()).isFalse();
+        });
+    }
+
+    @Test
     void aLoneMemberWithAFormerPrimaryStopsBeforeItsSuccessorBegins() {
         Seeds.run(3, (seed) -> {
             Tenants tenants = new Tenants(seed, PRESET, 1);
