@@ -153,13 +153,16 @@
               <testIncludes>
                 <include>io/processhub/starter/**/*.java</include>
                 <include>io/processhub/shop/**/*.java</include>
+                <include>io/processhub/generated/**/*.java</include>
                 <include>io/processhub/support/CommandServer.java</include>
+                <include>io/processhub/support/DatabaseEndpoint.java</include>
                 <include>io/processhub/support/DatabaseProcess.java</include>
                 <include>io/processhub/support/JvmCluster.java</include>
                 <include>io/processhub/support/MariaDbServer.java</include>
                 <include>io/processhub/support/MySqlServer.java</include>
                 <include>io/processhub/support/PostgresServer.java</include>
                 <include>io/processhub/support/Prerequisites.java</include>
+                <include>io/processhub/support/PreviousRelease.java</include>
                 <include>io/processhub/support/TestApplications.java</include>
                 <include>io/processhub/support/TestCluster.java</include>
                 <include>io/processhub/support/TestJvm.java</include>

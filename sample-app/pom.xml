@@ -112,6 +112,27 @@
 
   <build>
     <plugins>
+      <!-- The tests share the library's fixture that builds an earlier release. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>tests</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../processhub-spring-boot-autoconfigure/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>io/processhub/deployed/**/*.java</include>
+                <include>io/processhub/sample/**/*.java</include>
+                <include>io/processhub/support/PreviousRelease.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -92,7 +92,13 @@ public class JvmCluster implements AutoCloseable {
         awaitConnected();
     }
 
-    private Process launch(int member) throws IOException {
+    /** Start one member with additional properties, and wait until all are connected. */
+    public void join(int member, String... more) throws IOException {
+        this.processes.put(member, launch(member, more));
+        awaitConnected();
+    }
+
+    private Process launch(int member, String... more) throws IOException {
         List<String> options = new ArrayList<>(this.options);
         options.add("-Dtest.port=" + commandPort(member));
         options.add("-Dtest.members=" + IntStream.range(0, this.size)
@@ -109,6 +115,7 @@ public class JvmCluster implements AutoCloseable {
         }
         this.properties.forEach((own) -> settings.removeIf((preset) -> own.startsWith(preset.split("=", 2)[0] + "=")));
         settings.addAll(this.properties);
+        settings.addAll(List.of(more));
         return TestJvm
             .withClassPath(this.main, options, this.classPath,
                     this.logs.resolve("start-" + this.starts++ + "-member-" + member + ".log"),
@@ -166,7 +173,7 @@ public class JvmCluster implements AutoCloseable {
 
     /** Disconnect a member from the others; it still reaches the database. */
     public void isolate(int member) {
-        for (int other = 0; other < this.size; other++) {
+        for (int other : running()) {
             if (other != member) {
                 assertThat(send(other, "cut " + memberPort(member))).isEqualTo("ok");
                 assertThat(send(member, "cut " + memberPort(other))).isEqualTo("ok");
@@ -175,7 +182,7 @@ public class JvmCluster implements AutoCloseable {
     }
 
     public void heal() {
-        IntStream.range(0, this.size).forEach((member) -> assertThat(send(member, "restore")).isEqualTo("ok"));
+        IntStream.of(running()).forEach((member) -> assertThat(send(member, "restore")).isEqualTo("ok"));
         awaitConnected();
     }
 

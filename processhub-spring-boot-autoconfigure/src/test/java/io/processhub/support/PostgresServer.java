@@ -103,6 +103,11 @@ public final class PostgresServer implements AutoCloseable {
         return replica;
     }
 
+    /** Wait until this replica receives its primary's commits. */
+    public void awaitStreaming() {
+        awaitTrue("select count(*) = 1 from pg_stat_wal_receiver where status = 'streaming'");
+    }
+
     /** Let this replica receive the primary's commits so far, and no later ones. */
     public void stopReplicating(PostgresServer primary) {
         String position = new JdbcTemplate(primary.database()).queryForObject("select pg_current_wal_flush_lsn()::text",

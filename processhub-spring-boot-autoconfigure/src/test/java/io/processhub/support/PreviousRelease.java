@@ -1,0 +1,63 @@
+package io.processhub.support;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+import io.processhub.ProcessHubTemplate;
+
+/**
+ * Builds an earlier version of the library from the Git history, and caches it in the
+ * project's {@code target}. It uses that version's Maven build, because most modules lack
+ * the library's optional dependencies.
+ */
+public final class PreviousRelease {
+
+    private static final String SCRIPT = """
+            rm -rf "$1" && mkdir -p "$1/source"
+            git -C .. archive -o "$1/source.tar" "$2"
+            cd "$1/source" && tar -xf ../source.tar
+            JAVA_HOME="$3" ./mvnw -B -q -pl processhub-spring-boot-autoconfigure process-classes </dev/null
+            mv processhub-spring-boot-autoconfigure/target/classes ..
+            cd .. && rm -rf source source.tar
+            """;
+
+    private PreviousRelease() {
+    }
+
+    /**
+     * Return the class directory of the library at a commit. A shallow clone lacks it.
+     */
+    public static Path build(String commit) throws IOException {
+        Path directory = Path.of("..", "target", "release-" + commit).toAbsolutePath().normalize();
+        Path classes = directory.resolve("classes");
+        if (!Files.exists(classes)) {
+            Process shell = new ProcessBuilder("sh", "-e", "-c", SCRIPT, "sh", directory.toString(), commit,
+                    System.getProperty("java.home"))
+                .redirectErrorStream(true)
+                .start();
+            String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (shell.onExit().join().exitValue() != 0) {
+                throw new IOException("Failed to build commit " + commit + ": " + output);
+            }
+        }
+        return classes.toRealPath();
+    }
+
+    /** Return the location of the library under test. */
+    public static Path current() {
+        return Path
+            .of(URI.create(ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+    }
+
+    /** Return a class path with the given library in place of the current one. */
+    public static List<String> replaceIn(List<String> classPath, Path library) {
+        return classPath.stream()
+            .map((entry) -> Path.of(entry).equals(current()) ? library.toString() : entry)
+            .toList();
+    }
+
+}

@@ -1,0 +1,233 @@
+package io.processhub.generated;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import io.processhub.AlarmListener;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.HubEntity;
+import io.processhub.HubMessage;
+import io.processhub.HubProcess;
+import io.processhub.HubScheduled;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.ScheduledRun;
+import io.processhub.State;
+import io.processhub.generated.Journal.Kind;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.json.JsonMapper;
+
+import org.springframework.transaction.annotation.Transactional;
+
+/** The application's entities, ordinary child and schedules. */
+final class Children {
+
+    private Children() {
+    }
+
+    /**
+     * The state of every child.
+     *
+     * @param done the IDs of the work that has been performed, in order
+     */
+    record History(List<String> done, long touches, @Nullable Work alarm) {
+
+        static final History NONE = new History(List.of(), 0, null);
+
+        History with(Work work) {
+            return new History(Stream.concat(this.done.stream(), Stream.of(work.id())).toList(), this.touches,
+                    this.alarm);
+        }
+
+    }
+
+    public static class RefusedException extends Exception {
+
+    }
+
+    public interface Api {
+
+        /** Return the position of the work in the history. */
+        int perform(Work work);
+
+        CompletableFuture<Void> performLater(Work work);
+
+        void refuse(Work work) throws RefusedException;
+
+        void forward(String receiver, List<Work> works, @Nullable String name);
+
+        void setAlarm(Instant time, Work work);
+
+        void touch();
+
+    }
+
+    public interface PlainApi extends Api {
+
+    }
+
+    public interface TransactionalApi extends Api {
+
+    }
+
+    record Parts(State<History> state, ChildContext<Void> child, ProcessHubTemplate hub, Worker worker) {
+    }
+
+    abstract static class Account implements Api, AlarmListener {
+
+        private final Parts parts;
+
+        Account(Parts parts) {
+            this.parts = parts;
+        }
+
+        private History history() {
+            return this.parts.state().orElse(History.NONE);
+        }
+
+        @Override
+        public int perform(Work work) {
+            ChildContext<Void> child = this.parts.child();
+            this.parts.worker()
+                .perform(work, child.key().value() + (child.message().isPresent() ? " message" : " call"),
+                        () -> this.parts.state().set(history().with(work)));
+            return history().done().size();
+        }
+
+        @Override
+        public CompletableFuture<Void> performLater(Work work) {
+            return CompletableFuture.runAsync(
+                    () -> this.parts.worker()
+                        .performInOwnTransaction(work, "future",
+                                () -> this.parts.state().update(History.NONE, (old) -> old.with(work))),
+                    Thread::startVirtualThread);
+        }
+
+        @Override
+        public void refuse(Work work) throws RefusedException {
+            perform(work);
+            throw new RefusedException();
+        }
+
+        @Override
+        public void forward(String receiver, List<Work> works, @Nullable String name) {
+            Class<? extends Api> api = (this instanceof PlainApi) ? PlainApi.class : TransactionalApi.class;
+            for (Work work : works) {
+                HubMessage message = HubMessage.toEntity(api, receiver, (to) -> to.perform(work));
+                this.parts.hub().send((name != null) ? message.named(name) : message);
+            }
+        }
+
+        @Override
+        public void setAlarm(Instant time, Work work) {
+            this.parts.state().set(new History(history().done(), history().touches(), work));
+            this.parts.child().setAlarm(time);
+        }
+
+        @Override
+        public void onAlarm() {
+            perform(Objects.requireNonNull(history().alarm()));
+        }
+
+        @Override
+        public void touch() {
+            Worker.waitIf(true, Duration.ofMillis(30));
+            this.parts.state().set(new History(history().done(), history().touches() + 1, history().alarm()));
+        }
+
+    }
+
+    @HubEntity(value = "plain", idleTimeout = "${test.idle-timeout}")
+    static class PlainAccount extends Account implements PlainApi {
+
+        PlainAccount(State<History> state, ChildContext<Void> child, ProcessHubTemplate hub, Worker worker) {
+            super(new Parts(state, child, hub, worker));
+        }
+
+    }
+
+    /** An annotation on the class would not apply to inherited methods. */
+    @HubEntity(value = "transactional", idleTimeout = "${test.idle-timeout}")
+    static class TransactionalAccount extends Account implements TransactionalApi {
+
+        TransactionalAccount(State<History> state, ChildContext<Void> child, ProcessHubTemplate hub, Worker worker) {
+            super(new Parts(state, child, hub, worker));
+        }
+
+        @Override
+        @Transactional
+        public int perform(Work work) {
+            return super.perform(work);
+        }
+
+        @Override
+        @Transactional
+        public void refuse(Work work) throws RefusedException {
+            super.refuse(work);
+        }
+
+        @Override
+        @Transactional
+        public void forward(String receiver, List<Work> works, @Nullable String name) {
+            super.forward(receiver, works, name);
+        }
+
+        @Override
+        @Transactional
+        public void onAlarm() {
+            super.onAlarm();
+        }
+
+    }
+
+    @HubProcess("job")
+    record Job(State<History> state, Worker worker) implements ChildProcess<Work> {
+
+        @Override
+        public void run(ChildContext<Work> child) throws Exception {
+            if (!this.state.isPresent()) {
+                try (var _ = child.deferMove()) {
+                    this.worker.performInOwnTransaction(child.args(), "run",
+                            () -> this.state.update(History.NONE, (old) -> old.with(child.args())));
+                }
+            }
+            child.sleep(Duration.ofDays(1));
+        }
+
+    }
+
+    /** Each run performs the oldest work that the test has queued for it. */
+    static class Schedules {
+
+        private final Worker worker;
+
+        Schedules(Worker worker) {
+            this.worker = worker;
+        }
+
+        @HubScheduled(name = "plain", fixedRate = "300ms")
+        public void plain(ScheduledRun run) {
+            Journal journal = this.worker.journal();
+            journal.add(Kind.SCHEDULED, run.name() + "@" + run.scheduledTime(), run.epoch());
+            journal.find(Kind.QUEUED, run.name())
+                .stream()
+                .map((entry) -> JsonMapper.shared().readValue(entry.detail(), Work.class))
+                .filter((work) -> journal.find(Kind.BEGAN, work.id()).isEmpty())
+                .findFirst()
+                .ifPresent((work) -> this.worker.perform(work, "@schedule/" + run.name(), () -> {
+                }));
+        }
+
+        @Transactional
+        @HubScheduled(name = "transactional", fixedRate = "300ms")
+        public void transactional(ScheduledRun run) {
+            plain(run);
+        }
+
+    }
+
+}

@@ -1,0 +1,228 @@
+package io.processhub.generated;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+
+import io.processhub.ChildSpec;
+import io.processhub.HubMessage;
+import io.processhub.generated.Application.Request;
+import io.processhub.generated.Children.History;
+import io.processhub.generated.Journal.Kind;
+import io.processhub.generated.Plan.Access;
+import io.processhub.generated.Plan.Behavior;
+import io.processhub.generated.Plan.Setting;
+import tools.jackson.databind.json.JsonMapper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * One use of a feature, with the checks that are specific to it. A {@link Client} repeats
+ * it throughout the run, and {@link Audit} checks what applies to all work.
+ */
+enum Feature {
+
+    CALLS((client, target) -> {
+        Work work = client.work();
+        client.callOnce(work, (hub, _) -> target.call(hub).perform(work));
+    }),
+
+    CALLS_IN_TRANSACTIONS((client, target) -> {
+        Work work = client.work();
+        client.callOnce(work, (hub, member) -> member.inTransaction((_) -> target.call(hub).perform(work)));
+    }),
+
+    KEYS((client, target) -> {
+        Work work = client.work();
+        Request call = (hub, _) -> target.call(hub, work.id()).perform(work);
+        String reply = client.retry(call);
+        client.assertCommitted(work);
+        assertThat(client.retry(call)).as("the reply to the repeated key %s", work.id()).isEqualTo(reply);
+    }),
+
+    FUTURES((client, shared) -> {
+        // A thread waits for the state of its child only up to the save timeout.
+        Target target = client.plan().has(Setting.LONG_WAITS) ? shared.sibling("futures") : shared;
+        Work work = client.work();
+        client.callOnce(work, (hub, _) -> target.call(hub).performLater(work).thenApply((_) -> "").join());
+    }),
+
+    RUN_METHODS((client, _) -> {
+        Work work = client.work();
+        client.retry((hub, _) -> hub.startIfAbsent(ChildSpec.of(work.id(), "job", work)).join());
+        client.awaitCommit(work, Instant.EPOCH);
+        client.audit().expectWithoutState(work);
+        client.retry((hub, _) -> hub.stopIfPresent(work.id()).thenApply((_) -> "").join());
+    }),
+
+    ALARMS((client, target) -> {
+        Work work = client.work();
+        Instant due = Instant.now().plusMillis(client.random(1500));
+        client.retry(Client.run((hub) -> target.call(hub, work.id()).setAlarm(due, work)));
+        client.awaitCommit(work, due);
+    }),
+
+    SCHEDULES((client, target) -> {
+        Work work = client.work();
+        client.audit().expectWithoutState(work);
+        client.journal().add(Kind.QUEUED, target.type(), JsonMapper.shared().writeValueAsString(work));
+        client.await(work.id() + " begins", () -> !client.journal().find(Kind.BEGAN, work.id()).isEmpty());
+        if (!client.plan().isDisruptive() && work.behavior() != Behavior.THROWING) {
+            client.await(work.id() + " ends", () -> !client.journal().find(Kind.RETURNED, work.id()).isEmpty());
+            if (work.access() != Access.NO_TRANSACTION) {
+                client.awaitCommit(work, Instant.EPOCH);
+            }
+        }
+    }),
+
+    WATCHES((client, target) -> {
+        Work work = client.work();
+        client.onLastingMember((hub, member) -> {
+            member.watches.put(work.id(), target.stored(hub)
+                .watch(target.id(),
+                        (state) -> member.journal.add(Kind.WATCHED, work.id(), state.orElse(History.NONE).done())));
+            return "";
+        });
+        client.retry((hub, _) -> target.call(hub, work.id()).perform(work));
+        client.await("the watch receives " + work.id(),
+                () -> client.journal()
+                    .find(Kind.WATCHED, work.id())
+                    .stream()
+                    .anyMatch((state) -> state.detail().contains(work.id())));
+        client.onLastingMember((_, member) -> {
+            member.watches.remove(work.id()).close();
+            return "";
+        });
+        client.audit().assertWatchedStoredStates(work.id(), target);
+    }),
+
+    DELETIONS((client, shared) -> {
+        Target target = shared.sibling("deleted");
+        Work work = client.work();
+        assertThat(client.retry((hub, _) -> target.call(hub, work.id()).perform(work)))
+            .as("the position of %s in a new entity", work.id())
+            .isEqualTo("1");
+        client.assertCommitted(work);
+        client.audit().expectWithoutState(work);
+        client.retry(Client.run(target::delete));
+        assertThat(client.retry((hub, _) -> target.stored(hub).find(target.id()))).isEqualTo("Optional.empty");
+    }),
+
+    /** Only the rows show a commit here, because the state is deleted at any time. */
+    MESSAGES_DURING_DELETIONS((client, shared) -> {
+        Target target = shared.sibling("recreated");
+        Work work = client.work();
+        client.audit().expectWithoutState(work);
+        client.retry(Client
+            .run((hub) -> target.sibling("sender").call(hub, work.id()).forward(target.id(), List.of(work), null)));
+        Thread.sleep(client.random(2) * client.random(100));
+        client.retry(Client.run(target::delete));
+        client.await(work + " is delivered", () -> !client.journal().find(Kind.RETURNED, work.id()).isEmpty()
+                && !client.audit().hasPendingMessages("%/" + target.id()));
+        client.audit().expectCommits(work, 1);
+        client.retry(Client.run(target::delete));
+    }),
+
+    MESSAGES((client, target) -> {
+        List<Work> works = List.of(client.work(), client.work());
+        client.request(Client.run((hub) -> works.forEach((work) -> hub.send(target.message(work)))));
+        client.awaitCommitsInOrder(works, target);
+    }),
+
+    MESSAGES_IN_TRANSACTIONS((client, target) -> {
+        Work rolledBack = client.work();
+        Work work = client.work();
+        Duration open = Duration.ofMillis(client.random(1500));
+        client.audit().expectCommits(rolledBack, 0);
+        client.request((hub, member) -> member.inTransaction((status) -> {
+            status.setRollbackOnly();
+            return hub.send(target.message(rolledBack));
+        }));
+        client.request((hub, member) -> member.inTransaction((_) -> {
+            hub.send(target.message(work));
+            // The messages of other senders overtake this one.
+            Worker.waitIf(true, open);
+            return "";
+        }));
+        client.awaitCommit(work, Instant.EPOCH);
+    }),
+
+    MESSAGES_OF_CHILDREN((client, target) -> {
+        List<Work> works = List.of(client.work(), client.work());
+        client.retry(Client
+            .run((hub) -> target.sibling("sender").call(hub, works.getFirst().id()).forward(target.id(), works, null)));
+        client.awaitCommitsInOrder(works, target);
+    }),
+
+    DELAYED_MESSAGES((client, target) -> {
+        Work work = client.work();
+        Instant due = Instant.now().plusMillis(client.random(1500));
+        client.request((hub, _) -> hub.send(target.message(work).at(due)));
+        client.awaitCommit(work, due);
+    }),
+
+    NAMED_MESSAGES((client, target) -> {
+        List<Work> works = Stream.generate(client::work).limit(4).toList();
+        for (Work work : works) {
+            Thread.sleep(client.random(500));
+            client.request((hub, _) -> hub.send(target.message(work).named("replaced")));
+        }
+        client.awaitCommit(works.getLast(), Instant.EPOCH);
+    }),
+
+    /** The receiver and other children replace each other's message. */
+    NAMED_MESSAGES_OF_CHILDREN((client, target) -> {
+        List<Work> works = Stream.generate(client::work).limit(4).toList();
+        for (Work work : works) {
+            Target sender = (client.random(2) == 0) ? target : target.sibling("sender");
+            Thread.sleep(client.random(300));
+            client.retry(Client.run((hub) -> sender.call(hub, work.id()).forward(target.id(), List.of(work), "own")));
+        }
+        client.awaitCommit(works.getLast(), Instant.EPOCH);
+    }),
+
+    CANCELED_MESSAGES((client, target) -> {
+        Work work = client.work();
+        Instant due = Instant.now().plusMillis(client.random(600));
+        client.request((hub, _) -> hub.send(target.message(work).named("canceled").at(due)));
+        Thread.sleep(client.random(900));
+        client.request(Client.run((hub) -> hub.cancelMessage(target.api(), target.id(), "canceled")));
+        if (Instant.now().isBefore(due)) {
+            client.audit().expectCommits(work, 0);
+        }
+    }),
+
+    COMPENSATED_MESSAGES((client, target) -> {
+        Work refused = client.work();
+        Work compensation = client.work();
+        client.audit().expectCommits(refused, 0);
+        client.request((hub, _) -> hub
+            .send(HubMessage.toEntity(target.api(), target.id(), (account) -> account.refuse(refused))
+                .onFailure(target.message(compensation))));
+        client.awaitCommit(compensation, Instant.EPOCH);
+    }),
+
+    /** With this feature, a limit applies to all messages of the run. */
+    LIMITED_MESSAGES((client, target) -> {
+        List<Work> works = Stream.generate(client::work).limit(3).toList();
+        client.request(Client.run((hub) -> works
+            .forEach((work) -> hub.send(target.sibling("limited-" + works.indexOf(work)).message(work)))));
+        works.forEach((work) -> client.awaitCommit(work, Instant.EPOCH));
+    });
+
+    static final int MESSAGE_LIMIT = 2;
+
+    interface Script {
+
+        void run(Client client, Target target) throws InterruptedException;
+
+    }
+
+    final Script script;
+
+    Feature(Script script) {
+        this.script = script;
+    }
+
+}

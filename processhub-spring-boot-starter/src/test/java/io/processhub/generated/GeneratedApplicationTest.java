@@ -1,0 +1,86 @@
+package io.processhub.generated;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+
+import io.processhub.support.PostgresServer;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
+
+/**
+ * Runs applications that are generated from seeds, on real members and PostgreSQL. Each
+ * run leaves its {@link Journal} in {@code target/generated/<seed>}.
+ */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class GeneratedApplicationTest {
+
+    private static final String REPLAY = "./mvnw test -pl processhub-spring-boot-starter -am"
+            + " -Dsurefire.failIfNoSpecifiedTests=false '-Dtest=GeneratedApplicationTest#fixedSeeds' ";
+
+    /** These name their choices, which a new constant would otherwise change. */
+    private static final List<Plan> FIXED = List.of(
+            Plan.of(1, "CALLS,NAMED_MESSAGES,SLOW_BEFORE,JDBC," + "PRESET,ROLE_IDLE_TIMEOUT,LONG_WAITS"),
+            Plan.of(2, "CALLS_IN_TRANSACTIONS,KEYS,FUTURES,RUN_METHODS,ALARMS,DELETIONS,MESSAGES_IN_TRANSACTIONS,"
+                    + "COMPENSATED_MESSAGES,LIMITED_MESSAGES,THROWING,BUSY,JPA,PRESET,OWN_SCHEMA,VERSIONS,LEAVE"),
+            Plan.of(3, "KEYS,RUN_METHODS,ALARMS,SCHEDULES,WATCHES,MESSAGES,MESSAGES_OF_CHILDREN,DELAYED_MESSAGES,"
+                    + "INSTANT,NO_TRANSACTION,JDBC,PRESET,OWN_DATA_SOURCE,SHORT_IDLE_TIMEOUT,KILL,DATABASE_CRASH"));
+
+    private final AtomicReference<PostgresServer> server = new AtomicReference<>(PostgresServer.startOrSkip());
+
+    @AfterAll
+    void stopServer() {
+        this.server.get().close();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> fixedSeeds() {
+        Long seed = Long.getLong("processhub.seed");
+        String choices = System.getProperty("processhub.choices");
+        return ((seed == null) ? FIXED.stream() : Stream.of((choices != null) ? Plan.of(seed, choices) : Plan.of(seed)))
+            .map(this::test);
+    }
+
+    @Tag("long")
+    @TestFactory
+    Stream<DynamicTest> newSeeds() {
+        Instant end = Instant.now().plus(Duration.ofMinutes(Long.getLong("processhub.minutes", 10)));
+        return LongStream.iterate(Long.getLong("processhub.first-seed", System.currentTimeMillis()), (seed) -> seed + 1)
+            .takeWhile((_) -> Instant.now().isBefore(end))
+            .mapToObj((seed) -> test(Plan.of(seed)));
+    }
+
+    private DynamicTest test(Plan plan) {
+        return DynamicTest.dynamicTest(plan.toString(), () -> {
+            Throwable failure = run(plan);
+            if (failure != null) {
+                Instant end = Instant.now().plus(Duration.ofMinutes(Long.getLong("processhub.shrink-minutes", 5)));
+                Plan smallest = plan.shrink((smaller) -> Instant.now().isBefore(end) && run(smaller) != null);
+                throw new AssertionError(
+                        failure + "\nTo replay it: " + REPLAY + plan + "\nThe smallest subset that failed: " + smallest,
+                        failure);
+            }
+        });
+    }
+
+    private @Nullable Throwable run(Plan plan) {
+        System.out.println("Running " + plan);
+        try (Run run = new Run(plan, this.server)) {
+            run.verify();
+            return null;
+        }
+        catch (Exception | AssertionError ex) {
+            ex.printStackTrace(System.out);
+            return ex;
+        }
+    }
+
+}

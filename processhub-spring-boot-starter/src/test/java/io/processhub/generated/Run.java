@@ -1,0 +1,301 @@
+package io.processhub.generated;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+
+import io.processhub.generated.Application.Request;
+import io.processhub.generated.Plan.Access;
+import io.processhub.generated.Plan.Behavior;
+import io.processhub.generated.Plan.Setting;
+import io.processhub.support.JvmCluster;
+import io.processhub.support.PostgresServer;
+import io.processhub.support.PreviousRelease;
+import io.processhub.support.TestJvm;
+
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/**
+ * Executes a {@link Plan}: starts the members, runs the clients, and injects the events.
+ */
+final class Run implements AutoCloseable {
+
+    /**
+     * The manual's delays in the absence of faults add up to 6 s: the longest delay of
+     * the features, a poll, and a retry that begins late. The rest is for a busy machine.
+     */
+    private static final Duration BOUND = Duration.ofSeconds(20);
+
+    private final Plan plan;
+
+    private final Random random;
+
+    private final Journal journal;
+
+    private final Database database;
+
+    private final Audit audit;
+
+    private final Members members;
+
+    private final List<Integer> running = new CopyOnWriteArrayList<>();
+
+    private final List<Client> clients = new CopyOnWriteArrayList<>();
+
+    private final CompletableFuture<Void> failure = new CompletableFuture<>();
+
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    /**
+     * The number of members that events remove, which are those with the lowest numbers.
+     */
+    private final int removed;
+
+    private int started;
+
+    /** The end of the last event, which lies in the future while one is in progress. */
+    private volatile Instant calmSince = Instant.EPOCH;
+
+    private volatile boolean ending;
+
+    Run(Plan plan, AtomicReference<PostgresServer> server) throws IOException {
+        this.plan = plan;
+        this.random = new Random(plan.seed());
+        String directory = "generated/" + plan.seed();
+        Path file = Files.createDirectories(Path.of("target", directory)).resolve("journal").toAbsolutePath();
+        this.journal = new Journal(Files.writeString(file, ""));
+        this.database = new Database(server, plan);
+        this.audit = new Audit(plan, this.database, this.journal);
+        List<Event> events = plan.all(Event.class);
+        this.removed = (int) events.stream().filter(Event::removesMember).count();
+        this.members = events.stream().anyMatch(Event::needsJvms)
+                ? new Members.Jvms(new JvmCluster(directory, Application.class, 5,
+                        List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"), properties(file)))
+                : new Members.Local(properties(file));
+    }
+
+    private List<String> properties(Path journal) {
+        List<String> properties = new ArrayList<>(
+                List.of("spring.main.web-application-type=none", "spring.datasource.url=" + this.database.url(),
+                        "spring.datasource.hikari.minimum-idle=0",
+                        "spring.autoconfigure.exclude="
+                                + (this.plan.has(Access.JPA) ? "" : HibernateJpaAutoConfiguration.class.getName()),
+                        "processhub.durability.initialize-schema=always",
+                        "processhub.durability.table-prefix=" + this.database.tablePrefix(),
+                        this.plan.has(Setting.PRESET) ? "processhub.preset=database"
+                                : "processhub.durability.store=jdbc",
+                        "processhub.cluster.bind-address=127.0.0.1", "test.journal=" + journal,
+                        "test.schedules=" + this.plan.has(Feature.SCHEDULES),
+                        "test.own-data-source=" + this.plan.has(Setting.OWN_DATA_SOURCE),
+                        "test.idle-timeout=" + (this.plan.has(Setting.SHORT_IDLE_TIMEOUT) ? "200ms" : "10m"),
+                        // The manual names these settings for slow methods, and for
+                        // schedules
+                        // without a quorum.
+                        "processhub.calls.blocked-after=1m", "logging.level.io.processhub.HubScheduled=error"));
+        if (!this.plan.isDisruptive()) {
+            properties.add("processhub.lease-duration=5s");
+        }
+        if (this.plan.has(Event.PAUSE)) {
+            properties.add("processhub.cluster.heartbeat-timeout=" + (this.plan.has(Setting.PRESET) ? "15s" : "5s"));
+        }
+        if (this.plan.has(Feature.LIMITED_MESSAGES)) {
+            properties.addAll(List.of("processhub.messages.receivers.all.types=plain,transactional",
+                    "processhub.messages.receivers.all.max-concurrent=" + Feature.MESSAGE_LIMIT));
+        }
+        return properties;
+    }
+
+    void verify() throws Exception {
+        boolean two = this.plan.has(Setting.SECOND_MEMBER)
+                || this.plan.all(Event.class).stream().anyMatch(Event::needsSecondMember);
+        while (this.started < this.removed + (two ? 2 : 1)) {
+            join();
+        }
+        List<CompletableFuture<?>> loops = new ArrayList<>();
+        for (Behavior behavior : this.plan.all(Behavior.class)) {
+            for (Access access : this.plan.all(Access.class)) {
+                loops.addAll(startClients(new Target(behavior + "-" + access, access, behavior)));
+            }
+        }
+        List<Event> events = new ArrayList<>(this.plan.all(Event.class));
+        Collections.shuffle(events, this.random);
+        // The member of the previous release is the oldest.
+        events.sort((one, other) -> Boolean.compare(other == Event.PREVIOUS_RELEASE, one == Event.PREVIOUS_RELEASE));
+        for (Event event : events) {
+            Thread.sleep(random(3000));
+            System.out.println("Injecting " + event);
+            this.calmSince = event.isDisruptive() ? Instant.MAX : this.calmSince;
+            event.action.apply(this);
+            this.calmSince = Instant.now();
+        }
+        awaitRound();
+        this.ending = true;
+        CompletableFuture.anyOf(this.failure, CompletableFuture.allOf(loops.toArray(CompletableFuture[]::new))).join();
+        await("all work has ended", this.audit::isSettled);
+        this.audit.assertSafe();
+        if (!this.plan.isDisruptive()) {
+            this.audit.assertQuiet();
+        }
+    }
+
+    private List<CompletableFuture<?>> startClients(Target target) {
+        List<CompletableFuture<?>> loops = new ArrayList<>();
+        List<Feature> features = this.plan.all(Feature.class);
+        Feature waiting = features.get(this.random.nextInt(features.size()));
+        for (Feature feature : features) {
+            boolean waitsLong = feature == waiting && this.plan.has(Setting.LONG_WAITS);
+            loops.add(start(new Client(this, feature + "-" + target.id(), target, waitsLong), feature.script, false));
+        }
+        for (int i = 0; i < 2 && target.behavior() == Behavior.BUSY; i++) {
+            loops.add(start(new Client(this, i + "-" + target.id(), target, false),
+                    (client, busy) -> client.request(Client.run((hub) -> busy.call(hub).touch())), true));
+        }
+        return loops;
+    }
+
+    private CompletableFuture<?> start(Client client, Feature.Script script, boolean busy) {
+        this.clients.add(client);
+        return CompletableFuture.runAsync(() -> {
+            while (!this.ending) {
+                Worker.waitIf(!busy, Duration.ofMillis(client.random(500)));
+                // A client that is far ahead slows down, to spare the machine.
+                int slowest = this.clients.stream().mapToInt(Client::rounds).min().orElseThrow();
+                if (busy || client.rounds() < slowest + 3 || client.random(8) == 0) {
+                    client.completeRound(script);
+                }
+            }
+        }, this.threads).exceptionally((ex) -> {
+            this.failure.completeExceptionally(ex);
+            return null;
+        });
+    }
+
+    /** Wait until every client has begun and completed another round. */
+    void awaitRound() {
+        List<Integer> before = this.clients.stream().map(Client::rounds).toList();
+        for (int i = 0; i < before.size(); i++) {
+            // Each client enforces the bound on its own steps.
+            while (this.clients.get(i).rounds() < before.get(i) + 2) {
+                this.failure.getNow(null);
+                if (!this.plan.isDisruptive()) {
+                    this.audit.assertUndisturbed();
+                }
+                Worker.waitIf(true, Duration.ofMillis(200));
+            }
+        }
+    }
+
+    void await(String description, BooleanSupplier condition) {
+        Instant begin = Instant.now();
+        while (!condition.getAsBoolean()) {
+            assertInTime(description, begin);
+            this.failure.getNow(null);
+            Worker.waitIf(true, Duration.ofMillis(100));
+        }
+    }
+
+    /**
+     * Fail if a step has taken longer than {@link #BOUND} plus the events' recovery
+     * times. The time during which a slow method or an event may delay it does not count.
+     */
+    void assertInTime(String description, Instant begin) {
+        Duration bound = this.plan.all(Event.class)
+            .stream()
+            .map((event) -> event.recovery)
+            .reduce(BOUND, Duration::plus);
+        Instant since = Collections.max(List.of(begin, this.calmSince));
+        Instant now = Instant.now();
+        if (since.isBefore(now.minus(bound)) && this.audit.timeWithoutSlowWork(since, now).compareTo(bound) > 0) {
+            throw new AssertionError("Expected within " + bound + " after " + since + ": " + description);
+        }
+    }
+
+    void join() throws IOException {
+        int member = this.started++;
+        if (this.members instanceof Members.Jvms) {
+            jvms().useClassPath((member == 0 && this.plan.has(Event.PREVIOUS_RELEASE))
+                    ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("e946f6d5"))
+                    : TestJvm.classPath());
+        }
+        this.members.join(member, "spring.application.version=" + (this.plan.has(Setting.VERSIONS) ? member : ""));
+        this.running.add(member);
+    }
+
+    int oldest() {
+        return this.running.getFirst();
+    }
+
+    void onOldest(Request request) {
+        String reply = this.members.execute(oldest(), request);
+        assertThat(reply.startsWith("error") && !this.plan.isDisruptive()).as(reply).isFalse();
+    }
+
+    int retireOldest() {
+        return this.running.removeFirst();
+    }
+
+    int lastingMember() {
+        return this.removed;
+    }
+
+    /** Choose a member as a load balancer does, which avoids one whose hub will stop. */
+    int caller(Random choice) {
+        int avoided = this.removed + (this.plan.has(Event.DRAIN) ? 1 : 0);
+        List<Integer> callers = this.running.stream()
+            .filter((member) -> member >= avoided || this.plan.isDisruptive())
+            .toList();
+        return callers.get(choice.nextInt(callers.size()));
+    }
+
+    long random(int bound) {
+        return this.random.nextInt(bound);
+    }
+
+    Plan plan() {
+        return this.plan;
+    }
+
+    Journal journal() {
+        return this.journal;
+    }
+
+    Database database() {
+        return this.database;
+    }
+
+    Audit audit() {
+        return this.audit;
+    }
+
+    Members members() {
+        return this.members;
+    }
+
+    JvmCluster jvms() {
+        return ((Members.Jvms) this.members).cluster();
+    }
+
+    @Override
+    public void close() throws IOException {
+        this.ending = true;
+        this.threads.shutdownNow();
+        this.members.close();
+        this.threads.close();
+        this.database.close();
+    }
+
+}
