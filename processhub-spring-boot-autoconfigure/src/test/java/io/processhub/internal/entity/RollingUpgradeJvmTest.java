@@ -1,7 +1,6 @@
 package io.processhub.internal.entity;
 
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -13,17 +12,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
-import javax.tools.ToolProvider;
-
-import io.processhub.ProcessHubTemplate;
 import io.processhub.support.JvmCluster;
 import io.processhub.support.LongRun;
+import io.processhub.support.PreviousRelease;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static io.processhub.support.JvmCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -46,15 +41,12 @@ class RollingUpgradeJvmTest {
     }
 
     @Test
-    void noDepositOrKeyIsLost(@TempDir Path directory) throws Exception {
-        Path released = compileRelease(directory.toRealPath());
-        Path current = Path.of(ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    void noDepositOrKeyIsLost() throws Exception {
+        Path released = PreviousRelease.build(RELEASE);
+        Path current = PreviousRelease.current();
         try (Bank bank = new Bank("rolling-upgrade", List.of(), "bank.idle=2s")) {
             Map<Path, List<String>> classPaths = Map.of(current, TestJvm.classPath(), released,
-                    TestJvm.classPath()
-                        .stream()
-                        .map((entry) -> Path.of(entry).equals(current) ? released.toString() : entry)
-                        .toList());
+                    PreviousRelease.replaceIn(TestJvm.classPath(), released));
             bank.useClassPath(classPaths.get(released));
             bank.start();
             AtomicBoolean running = new AtomicBoolean(true);
@@ -97,26 +89,6 @@ class RollingUpgradeJvmTest {
 
     private static String name(int wallet) {
         return ((wallet % 2 == 0) ? "wallet " : "state-wallet ") + wallet;
-    }
-
-    /** Compile the release from the Git history, and return its class directory. */
-    private static Path compileRelease(Path directory) throws Exception {
-        List<Process> extraction = ProcessBuilder
-            .startPipeline(List.of(new ProcessBuilder("git", "archive", RELEASE, "src/main"),
-                    new ProcessBuilder("tar", "-x", "-C", directory.toString())));
-        for (Process process : extraction) {
-            assertThat(process.waitFor()).as("extracting commit %s, which a shallow clone lacks", RELEASE).isZero();
-        }
-        Path classes = directory.resolve("src/main/resources");
-        try (Stream<Path> files = Files.walk(directory)) {
-            String[] arguments = Stream.concat(
-                    Stream.of("-nowarn", "-proc:none", "-parameters", "-d", classes.toString(), "-cp",
-                            System.getProperty("java.class.path")),
-                    files.map(Path::toString).filter((file) -> file.endsWith(".java")))
-                .toArray(String[]::new);
-            assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
-        }
-        return classes;
     }
 
     private void deposit(JvmCluster.Client client, int caller, AtomicBoolean running) {
