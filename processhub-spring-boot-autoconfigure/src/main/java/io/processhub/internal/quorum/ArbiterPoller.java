@@ -1,6 +1,5 @@
 package io.processhub.internal.quorum;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -17,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ArbiterPoller {
 
+    /** The most touches of one voter between two reads. Each adds 1 ms. */
+    private static final long MAX_TOUCHES = 4;
+
     private final LocalMember member;
 
     private final LeaseTimes times;
@@ -31,10 +33,9 @@ final class ArbiterPoller {
 
     private Instant notBefore = Instant.MIN;
 
-    /** When the last successful read was sent, and the timestamp that it returned. */
-    private Instant previousSentAt = Instant.MIN;
+    private @Nullable Instant previousTimestamp;
 
-    private Instant previousTimestamp = Instant.MIN;
+    private Instant ownTimestamp = Instant.MIN;
 
     ArbiterPoller(LocalMember member, LeaseTimes times, ArbiterVoting voting) {
         this.member = member;
@@ -51,15 +52,29 @@ final class ArbiterPoller {
         }
     }
 
+    /** Record the timestamp that this member has written, other than by a touch. */
+    void written(ArbiterRecord arbiterRecord) {
+        this.ownTimestamp = arbiterRecord.confirmedAt();
+    }
+
     /**
-     * Return whether a response shows a confirmation that followed the given time, rather
-     * than only touches. Must precede {@link #receive}.
+     * Return whether another member has confirmed the record since the previous call. A
+     * confirmation of this member must not be in flight.
      */
-    boolean showsConfirmationAfter(@Nullable ArbiterRecord arbiterRecord, Instant time) {
-        return arbiterRecord != null && this.previousSentAt.isAfter(time)
-                && Duration.between(this.previousTimestamp, arbiterRecord.confirmedAt())
-                    .abs()
-                    .compareTo(this.times.interval()) > 0;
+    boolean showsConfirmation(@Nullable ArbiterRecord arbiterRecord) {
+        if (arbiterRecord == null) {
+            return false;
+        }
+        Instant previous = this.previousTimestamp;
+        this.previousTimestamp = arbiterRecord.confirmedAt();
+        return previous != null && !isOnlyTouched(arbiterRecord, previous)
+                && !isOnlyTouched(arbiterRecord, this.ownTimestamp);
+    }
+
+    private static boolean isOnlyTouched(ArbiterRecord arbiterRecord, Instant since) {
+        long touches = MAX_TOUCHES * arbiterRecord.voterSet().voters().size();
+        return !arbiterRecord.confirmedAt().isBefore(since)
+                && !arbiterRecord.confirmedAt().isAfter(since.plusMillis(touches));
     }
 
     /** Return when the read in flight was sent. */
@@ -68,15 +83,11 @@ final class ArbiterPoller {
     }
 
     void receive(@Nullable ArbiterRecord arbiterRecord) {
-        Instant sent = this.sentAt;
         this.sentAt = null;
-        if (sent == null || arbiterRecord == null) {
+        if (arbiterRecord == null) {
             this.notBefore = this.member.now().plus(this.times.percent(50));
             return;
         }
-        this.previousSentAt = sent;
-        this.previousTimestamp = arbiterRecord.confirmedAt();
-
         if (isCurrent(arbiterRecord)) {
             this.currentAt = this.member.now();
         }

@@ -91,9 +91,6 @@ final class Arbitration implements VoterSetManager {
     /** A record that the poller has read, and that may need a commit to be adopted. */
     private @Nullable ArbiterRecord polledRecord;
 
-    /** When this member's last request other than a touch ended. */
-    private Instant idleSince = Instant.MIN;
-
     private volatile @Nullable String arbiterFailure;
 
     /**
@@ -183,7 +180,7 @@ final class Arbitration implements VoterSetManager {
     void receive(CoordinatorInput.ArbiterRead read) {
         Term before = this.voting.term();
         if ((this.pending == null || this.pending.effect().touches())
-                && this.poller.showsConfirmationAfter(read.arbiterRecord(), this.idleSince)) {
+                && this.poller.showsConfirmation(read.arbiterRecord())) {
             this.selector.confirmedByOther();
         }
         learn(read.arbiterRecord(), this.poller.sentAt());
@@ -397,7 +394,7 @@ final class Arbitration implements VoterSetManager {
     void receive(CoordinatorInput.ArbiterResponse answer) {
         Request request = this.pending;
         this.pending = null;
-        this.idleSince = (request != null && request.effect().touches()) ? this.idleSince : this.member.now();
+
         if (answer.failure() != null) {
             onFailure(answer.failure());
         }
@@ -424,7 +421,8 @@ final class Arbitration implements VoterSetManager {
             this.arbiterLease.read(number, request.sentAt());
         }
         boolean committed = last != null && last.committed();
-        if (committed && !question.touches()) {
+        if (last != null && committed && !question.touches()) {
+            this.poller.written(last);
             this.confirmedAt = request.sentAt();
             this.arbiterLease.confirmed(request.sentAt());
         }

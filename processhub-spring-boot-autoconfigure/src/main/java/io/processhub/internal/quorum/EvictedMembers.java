@@ -83,7 +83,8 @@ final class EvictedMembers {
      */
     private boolean hasCrashed(MemberId former) {
         MembershipView directory = this.member.membership();
-        return !directory.isPresent(former) && directory.departure(former)
+        // A returning member's departure is cleared just before it is present again.
+        return !directory.departedOf(List.of(former)).isEmpty() && directory.departure(former)
             .isBefore(this.lastResponse.getOrDefault(former, Instant.MIN)
                 .plus(this.times.contactInterval())
                 .plus(this.times.percent(200)));
