@@ -56,6 +56,12 @@ final class Audit {
             return this.histories.values().stream().mapToInt((done) -> Collections.frequency(done, work.id())).sum();
         }
 
+        boolean isInEntity(Work work) {
+            return this.histories.entrySet()
+                .stream()
+                .anyMatch((child) -> child.getKey().startsWith("@entity/") && child.getValue().contains(work.id()));
+        }
+
         int inRows(Work work, int statement) {
             return Collections.frequency(this.rows, work.id() + "/" + statement);
         }
@@ -81,7 +87,7 @@ final class Audit {
         this.expectedCommits.put(work, commits);
     }
 
-    /** Declare that no state records the work at the end of the run. */
+    /** Declare that the work has no state, or one that is deleted. */
     void expectWithoutState(Work work) {
         this.withoutState.add(work);
     }
@@ -169,7 +175,12 @@ final class Audit {
             int commits = stored.commits(work);
             boolean stateless = this.withoutState.contains(work);
             assertThat(commits).as("commits of %s", work).isLessThan(2);
-            assertThat(stored.inStates(work)).as("%s in states", work).isEqualTo(stateless ? 0 : commits);
+            if (stateless) {
+                assertThat(stored.isInEntity(work)).as("%s is in a deleted entity", work).isFalse();
+            }
+            else {
+                assertThat(stored.inStates(work)).as("%s in states", work).isEqualTo(commits);
+            }
             if (work.access() != Access.NO_TRANSACTION) {
                 assertThat(List.of(stored.inRows(work, 1), stored.inRows(work, 2))).as("rows of %s", work)
                     .containsOnly(commits);

@@ -50,10 +50,16 @@ enum Feature {
 
     RUN_METHODS((client, _) -> {
         Work work = client.work();
-        client.retry((hub, _) -> hub.startIfAbsent(ChildSpec.of(work.id(), "job", work)).join());
+        client.request((hub, _) -> hub.startIfAbsent(ChildSpec.of(work.id(), "job", work)).join());
         client.awaitCommit(work, Instant.EPOCH);
         client.audit().expectWithoutState(work);
         client.retry((hub, _) -> hub.stopIfPresent(work.id()).thenApply((_) -> "").join());
+        // A fault can defer the deletion, and the other side of a partition may not know
+        // the child.
+        if (!client.plan().isDisruptive()) {
+            client.await("the state of " + work + " is deleted",
+                    () -> client.audit().read(Instant.now().minusMillis(100)).inStates(work) == 0);
+        }
     }),
 
     ALARMS((client, target) -> {
