@@ -1,6 +1,8 @@
 package io.processhub.internal.autoconfigure;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 
 import io.processhub.PartitionToleranceStrategy;
@@ -37,7 +39,9 @@ record ExpectedFailover(Duration killed, Duration cutOff, Duration cutOffWithMas
         if (settings.partitionTolerance().arbiterOutage().isPresent()) {
             // The voters evict a silent member themselves, even if it is the oldest.
             Duration evicted = settings.lease().removalTimeout().plus(settings.lease().duration()).plus(TAKEOVER);
-            return new ExpectedFailover(killed(settings.lease()), evicted, evicted);
+            Duration voted = settings.lease().trustConnectionRefused() ? Duration.ZERO
+                    : settings.lease().times().voted();
+            return new ExpectedFailover(Collections.max(List.of(killed(settings.lease()), voted)), evicted, evicted);
         }
         return new ExpectedFailover(killed(settings.lease()), cutOff, cutOff.plus(NEW_MASTER));
     }

@@ -209,6 +209,11 @@ public final class HubCoordinator {
         return this.parts.quorum.finalRequest(response);
     }
 
+    /** Return how long to wait before the first {@link #finalRequest} is sent. */
+    public Duration finalRequestDelay() {
+        return Duration.ofMillis(this.parts.quorum.millisBeforeFinalRequest());
+    }
+
     /**
      * Return whether starts and stops are currently rejected. May be called from any
      * thread.

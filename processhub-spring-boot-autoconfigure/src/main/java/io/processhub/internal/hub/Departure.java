@@ -111,8 +111,11 @@ final class Departure {
      * replacement does not have to wait for it to time out.
      */
     void releaseVote(HubCoordinator coordinator) throws InterruptedException {
-        long deadline = System.nanoTime() + ARBITER_TIMEOUT.toNanos();
         Effect.CallArbiter request = coordinator.finalRequest(null);
+        if (request != null) {
+            Thread.sleep(coordinator.finalRequestDelay());
+        }
+        long deadline = System.nanoTime() + ARBITER_TIMEOUT.toNanos();
         try {
             while (request != null) {
                 ArbiterRecord response = this.arbiter.ask(request)

@@ -104,12 +104,19 @@ final class ArbiterVoting extends Voting {
         return this.resigned.contains(voter);
     }
 
-    /** Two voters that have resigned must not each continue without the other. */
+    /**
+     * A voter that has resigned continues only without those that did so earlier, so no
+     * two voters continue without each other.
+     */
     @Override
     List<String> waived() {
         VoterSet present = voterSet();
-        return (present == null || this.resigned.isEmpty() || hasResigned(member().self())) ? List.of()
-                : this.resigned.stream().filter(present::hasVoter).map(MemberId::address).toList();
+        return (present == null || this.resigned.isEmpty()) ? List.of()
+                : this.resigned.stream()
+                    .takeWhile((voter) -> !voter.equals(member().self()))
+                    .filter(present::hasVoter)
+                    .map(MemberId::address)
+                    .toList();
     }
 
     @Override

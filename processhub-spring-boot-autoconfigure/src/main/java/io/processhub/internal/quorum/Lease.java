@@ -380,8 +380,8 @@ public final class Lease {
         this.member.send(voter.node(),
                 new VotingMessage.LeaseRequest(this.member.self(), this.member.membership().self().node(), sequence,
                         voterSet.term(), known ? null : voterSet, this.holdings.version(), base, changes,
-                        this.voting.isArbitrated() ? this.times.duration() : null,
-                        this.voting.isArbitrated() ? this.extension.wanted(this.member.now()) : Duration.ZERO));
+                        this.voting.isArbitrated() ? this.times.duration() : null, this.voting.isArbitrated()
+                                ? this.extension.wanted(shortestTimes().voted(), this.member.now()) : Duration.ZERO));
     }
 
     void receive(VotingMessage.LeaseResponse answer) {

@@ -44,10 +44,10 @@ final class LeaseExtension {
     }
 
     /** Return the lease to request. */
-    Duration wanted(Instant now) {
+    Duration wanted(Duration usual, Instant now) {
         this.late.headMap(now.minus(WINDOW)).clear();
         if (this.late.size() < 2) {
-            return this.times.voted();
+            return usual;
         }
         Duration twice = Collections.max(this.late.values()).multipliedBy(2);
         return (twice.compareTo(this.times.longest()) < 0) ? twice : this.times.longest();

@@ -42,7 +42,7 @@ public record LeaseTimes(Duration duration, Duration removalTimeout) {
      * renewal intervals without a request, and for a commit if the next one is
      * unanswered.
      */
-    Duration voted() {
+    public Duration voted() {
         return Collections.min(List.of(percent(140), longest()));
     }
 

@@ -1,6 +1,7 @@
 package io.processhub.internal.quorum;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class QuorumProtocol {
 
     private final LocalMember member;
+
+    private final LeaseTimes times;
 
     private final GrantTable table;
 
@@ -53,6 +56,7 @@ public final class QuorumProtocol {
     public QuorumProtocol(LocalMember member, LeaseTimes times, PartitionToleranceStrategy strategy,
             LongSupplier highestEpoch, GrantConsumer children) {
         this.member = member;
+        this.times = times;
         this.table = new GrantTable(times.reservationTimeout());
         StrategyGuard guard = new StrategyGuard("partition-tolerance", member.outbox());
         Duration outage = Objects.requireNonNullElse(guard.invoke(strategy::arbiterOutage), Optional.<Duration>empty())
@@ -196,6 +200,17 @@ public final class QuorumProtocol {
      */
     public Effect.@Nullable CallArbiter finalRequest(@Nullable ArbiterRecord response) {
         return (this.voterSetManager instanceof Arbitration arbitration) ? arbitration.finalRequest(response) : null;
+    }
+
+    /**
+     * Return how long to wait before that request. The next member waits only for leases
+     * of the usual duration.
+     */
+    public long millisBeforeFinalRequest() {
+        Map<MemberId, Long> reserved = this.table.reservedMillis(this.member.now());
+        reserved.remove(this.member.self());
+        long usual = this.times.reservationTimeout().toMillis();
+        return reserved.values().stream().mapToLong((millis) -> millis - usual).reduce(0, Math::max);
     }
 
     /** Send the voter set to a joining member, which might otherwise create its own. */

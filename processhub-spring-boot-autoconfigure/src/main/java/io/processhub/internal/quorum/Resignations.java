@@ -90,14 +90,16 @@ final class Resignations {
     }
 
     /**
-     * A member that has resigned needs every vote to hand over its children, so it gives
-     * that some time if another voter is leaving too. It does not wait for all children,
-     * because the end of its shutdown would then suspend those of the others.
+     * A member needs the votes of those that resign after it to hand over its children,
+     * so it gives that some time if another voter is leaving too. It does not wait for
+     * all children, because the end of its shutdown would then suspend those of the
+     * others.
      */
     private Duration delay() {
-        boolean atRisk = !this.lease.holdsNothing()
-                && (this.voting.voters().size() < Objects.requireNonNull(this.voting.voterSet()).voters().size()
-                        || this.member.membership().others().stream().anyMatch(Member::isLeaving));
+        boolean atRisk = !this.lease.holdsNothing() && this.member.membership()
+            .others()
+            .stream()
+            .anyMatch((other) -> other.isLeaving() && !this.voting.hasResigned(other.id()));
         return this.times.duration().multipliedBy(atRisk ? HANDOVER_LEASES : DELAY_LEASES);
     }
 

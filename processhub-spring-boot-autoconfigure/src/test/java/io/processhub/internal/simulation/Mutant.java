@@ -110,6 +110,10 @@ enum Mutant {
     LONG_LEASE_NOT_AWAITED(ScriptedScenario.VOTER_OF_SLOW_MEMBER_RESTARTS, "VoterReplacement", Change.YES,
             "haveLongLeasesEnded"),
 
+    /** The last voter empties the voter set before a long lease has ended. */
+    VACATED_DURING_LONG_LEASE(ScriptedScenario.LAST_VOTER_LEAVES, "QuorumProtocol", Change.NO,
+            "millisBeforeFinalRequest"),
+
     /** A commit resumes children that were taken over meanwhile. */
     COMMIT_RENEWS_LOST_CHILD(ScriptedScenario.EVICTED_MEMBER_ADDED_UNAWARES, "Lease", Change.YES, "isConfirmedAsVoter"),
 

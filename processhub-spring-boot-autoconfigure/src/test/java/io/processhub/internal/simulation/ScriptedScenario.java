@@ -167,6 +167,10 @@ enum ScriptedScenario {
     VOTER_OF_SLOW_MEMBER_RESTARTS(new DatabaseArbiter(Duration.ofMinutes(2)),
             SlowMemberScenarios::voterOfSlowMemberRestarts),
 
+    /** A holder with a long lease is evicted, and the evictor empties the voter set. */
+    LAST_VOTER_LEAVES(new DatabaseArbiter(Duration.ofMinutes(2)),
+            SlowMemberScenarios::lastVoterLeavesBeforeSlowMemberStops),
+
     /** An evicted holder becomes a voter again before it learns of the takeover. */
     EVICTED_MEMBER_ADDED_UNAWARES(new DatabaseArbiter(Duration.ofMinutes(2)),
             SlowMemberScenarios::evictedMemberAddedUnawares),

@@ -475,7 +475,13 @@ final class SimNode {
     /** Leave at once. No child may be running. */
     void leave() {
         if (this.alive) {
-            releaseArbiter(null);
+            Duration delay = this.coordinator.finalRequestDelay();
+            if (delay.isZero()) {
+                releaseArbiter(null);
+            }
+            else {
+                this.simulation.scheduler().after(delay, () -> releaseArbiter(null));
+            }
             this.simulation.left(this);
         }
     }

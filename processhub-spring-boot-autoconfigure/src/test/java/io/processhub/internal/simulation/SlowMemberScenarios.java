@@ -97,6 +97,22 @@ final class SlowMemberScenarios {
         stage.awaitActive(key, successor);
     }
 
+    static void lastVoterLeavesBeforeSlowMemberStops(ScenarioCluster stage) {
+        ChildKey key = run(stage, stage.b(), stage.a());
+        leaveTwo(stage);
+        Simulation simulation = stage.simulation();
+        SimNode successor = simulation.join();
+        simulation.sides().split(List.of(successor), 1, 2);
+        stage.advance(14_000);
+        simulation.arbiter().cut(stage.b(), LONG);
+        awaitLongLease(stage, stage.b());
+        simulation.sides().split(List.of(stage.b()), 5, 10);
+        stage.a().drain();
+        stage.awaitQuorum(successor);
+        stage.start(key, successor);
+        stage.awaitActive(key, successor);
+    }
+
     static void evictedMemberAddedUnawares(ScenarioCluster stage) {
         SimNode evicted = stage.b();
         ChildKey key = run(stage, evicted, stage.a());

@@ -335,6 +335,24 @@ class SlowMembersSimulationTest {
         });
     }
 
+    @Test
+    void aMemberThatHasResignedFinishesItsWorkAfterAnEarlierOneHasLeft() {
+        Seeds.run(3, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 3);
+            List<SimNode> nodes = tenants.nodes();
+            tenants.arbiter().outage(Duration.ofSeconds(100));
+            nodes.get(1).drain();
+            tenants.stage.await("the departure", () -> !nodes.get(1).isAlive());
+            tenants.stage.simulation().setup().slowDownWork();
+            nodes.get(2).drain();
+            assertThat(tenants.stage.advanceUntil(40_000,
+                    () -> nodes.get(2).isAlive() && !nodes.get(2).leaseLeft().isPositive()))
+                .as("suspended")
+                .isFalse();
+            assertThat(tenants.allRunWithin(0)).isTrue();
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(ints = { 2, 3 })
     void aKilledMemberIsReplacedWithinTwoSecondsAndAVanishedOneWithinFifteen(int members) {

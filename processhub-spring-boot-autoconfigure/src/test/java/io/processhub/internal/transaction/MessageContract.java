@@ -382,6 +382,18 @@ abstract class MessageContract {
     }
 
     @Test
+    void messageWithTheNameOfADeliveredOneDoesNotOvertakeOthers() {
+        Handle to = this.cluster.create("durable");
+        this.hub.send(to.message((a) -> a.add(1)).named("reused"));
+        to.awaitState(1L);
+        inTransaction((_) -> {
+            this.hub.send(to.message((a) -> a.add(2)).named("other"));
+            this.hub.send(to.message((a) -> a.add(3)).named("reused"));
+        });
+        to.awaitState(1L, 2L, 3L);
+    }
+
+    @Test
     void deletionRemovesAnEntitysOwnTimers() throws Refused {
         this.receiver.call().plain(script((a) -> a.hub().send(deposit(-1).after(Duration.ofSeconds(5)))));
         this.hub.send(deposit(1).after(Duration.ofSeconds(5)));

@@ -147,10 +147,10 @@ final class ArbiterConnection {
             try {
                 if (ArbiterConnection.this.unpooled) {
                     ArbiterConnection.this.primary.probe(ArbiterConnection.this.database);
+                    replaceIfOld();
                 }
-                replaceIfOld();
                 Tracked known = this.abandoned ? null : ArbiterConnection.this.cached.getAndSet(null);
-                if (known != null && !known.isCurrent()) {
+                if (known != null && !known.isCurrent(this.timeout)) {
                     discard(known.connection());
                 }
                 else if (known != null) {
@@ -171,7 +171,7 @@ final class ArbiterConnection {
             }
         }
 
-        /** Keep the old connection if the server or the pool has no other. */
+        /** Keep the old connection if the server has no other. */
         private void replaceIfOld() {
             if (System.nanoTime() - ArbiterConnection.this.replacedAt > MAX_LIFETIME.toNanos()) {
                 ArbiterConnection.this.replacedAt = System.nanoTime();

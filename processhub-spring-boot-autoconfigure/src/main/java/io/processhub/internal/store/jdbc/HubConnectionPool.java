@@ -30,6 +30,8 @@ import org.springframework.jdbc.support.JdbcUtils;
  */
 public final class HubConnectionPool extends AbstractDataSource implements AutoCloseable {
 
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
+
     private final DataSource driver;
 
     private final PrimaryServer primary;
@@ -102,7 +104,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             if (!pooled.target().equals(current) || pooled.tracked().isOlderThan(this.maxLifetime)) {
                 JdbcUtils.closeConnection(pooled.connection());
             }
-            else if (pooled.tracked().isCurrent()) {
+            else if (pooled.tracked().isCurrent(CHECK_TIMEOUT)) {
                 return pooled;
             }
             else {

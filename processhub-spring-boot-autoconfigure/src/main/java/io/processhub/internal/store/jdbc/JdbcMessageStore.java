@@ -59,6 +59,9 @@ final class JdbcMessageStore implements MessageStore {
 
     private static final int PURGE_SIZE = 1000;
 
+    /** Overlapping reports can hold some snapshot at all times. */
+    private static final Duration MAX_PURGE_DELAY = Duration.ofMinutes(5);
+
     private static final int MIN_SCAN = 100;
 
     private static final Set<String> NUMERIC = Set.of("sent_at", "due_at", "attempts", "ready_at", "poll_at",
@@ -97,6 +100,8 @@ final class JdbcMessageStore implements MessageStore {
     private final SharedRequests<StoredMessage, Set<String>> starts = new SharedRequests<>(this::startAll);
 
     private final SnapshotHorizon horizon;
+
+    private volatile long namesPurgedAt = System.nanoTime();
 
     private record InboxRead(String inbox, long now) {
     }
@@ -258,10 +263,20 @@ final class JdbcMessageStore implements MessageStore {
 
     private void insert(SqlSession session, Collection<StoredMessage> messages) throws SQLException {
         for (List<StoredMessage> part : session.split(messages, StoredMessage::size)) {
-            // A floor would hide a replacement that kept its predecessor's number.
-            session.update(session.dialect()
-                .upsert(this.table, COLUMNS, part.stream().map(this::values).toList())
-                .add((session.dialect() == Dialect.POSTGRESQL) ? ", seq = excluded.seq" : ""));
+            Sql upsert = session.dialect().upsert(this.table, COLUMNS, part.stream().map(this::values).toList());
+            // With its predecessor's number, a replacement would overtake other messages,
+            // or a floor would hide it.
+            if (session.dialect() == Dialect.POSTGRESQL) {
+                session.update(upsert.add(", seq = excluded.seq"));
+                continue;
+            }
+            // MySQL counts a replaced row twice. Deleting first would lock a gap.
+            boolean mayHaveReplaced = session.update(upsert) > part.size() || session.dialect() == Dialect.H2;
+            if (mayHaveReplaced
+                    && part.stream().anyMatch((message) -> message.isNamed() && message.status() == Status.PENDING)) {
+                session.update(delete(session, part.stream().map(StoredMessage::slot).toList()));
+                session.update(upsert);
+            }
         }
     }
 
@@ -304,11 +319,15 @@ final class JdbcMessageStore implements MessageStore {
         int compensated = purge(session, new Sql(expired, queue(Status.COMPENSATED), before));
         int discarded = purge(session, new Sql(expired, this.discardedQueue, before));
         // Behind a long snapshot, each purge would visit all names that it has deleted.
-        int names = (longSnapshot() != null) ? 0
+        boolean waits = longSnapshot() != null && System.nanoTime() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
+        int names = waits ? 0
                 : purge(session,
                         new Sql("queue = ? and (select id from " + this.table
                                 + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
                                 + "')) is null", this.startedQueue));
+        if (!waits && names < PURGE_SIZE) {
+            this.namesPurgedAt = System.nanoTime();
+        }
         return compensated == PURGE_SIZE || discarded == PURGE_SIZE || names == PURGE_SIZE;
     }
 

@@ -29,8 +29,6 @@ public final class PrimaryServer {
 
     private static final long CHECK_INTERVAL = Duration.ofMillis(500).toNanos();
 
-    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
-
     /**
      * How often a new connection checks where the database's name leads. This also limits
      * reconnects if the name leads to several servers in turn.
@@ -159,7 +157,7 @@ public final class PrimaryServer {
         /**
          * Return whether the connection may be reused. Queries the server if that is due.
          */
-        boolean isCurrent() {
+        boolean isCurrent(Duration timeout) {
             if (this.openedAt - PrimaryServer.this.renewedAt < 0) {
                 return false;
             }
@@ -167,7 +165,7 @@ public final class PrimaryServer {
                 return true;
             }
             try {
-                if (!isPrimary()) {
+                if (!isPrimary(timeout)) {
                     renew();
                     return false;
                 }
@@ -180,15 +178,15 @@ public final class PrimaryServer {
             }
         }
 
-        private boolean isPrimary() throws SQLException {
-            int timeout = this.connection.getNetworkTimeout();
-            this.connection.setNetworkTimeout(Runnable::run, (int) CHECK_TIMEOUT.toMillis());
+        private boolean isPrimary(Duration timeout) throws SQLException {
+            int usual = this.connection.getNetworkTimeout();
+            this.connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
             boolean primary;
             try (Statement statement = this.connection.createStatement();
                     ResultSet row = statement.executeQuery("select " + this.dialect.isPrimary())) {
                 primary = row.next() && row.getBoolean(1);
             }
-            this.connection.setNetworkTimeout(Runnable::run, timeout);
+            this.connection.setNetworkTimeout(Runnable::run, usual);
             return primary || this.dialect == Dialect.H2;
         }
 

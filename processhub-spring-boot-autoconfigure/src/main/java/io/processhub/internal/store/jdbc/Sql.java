@@ -40,9 +40,20 @@ public final class Sql {
             return this.text;
         }
 
-        @Override
-        public String toString() {
-            return this.text;
+    }
+
+    private record TextArray(List<Object> values) {
+
+        @Nullable String[] encodeFor(Connection connection) throws SQLException {
+            @Nullable String[] texts = new String[this.values.size()];
+            for (int i = 0; i < texts.length; i++) {
+                texts[i] = switch (this.values.get(i)) {
+                    case Null _ -> null;
+                    case Escapable value -> value.encodeFor(connection);
+                    case Object value -> value.toString();
+                };
+            }
+            return texts;
         }
 
     }
@@ -96,12 +107,8 @@ public final class Sql {
     static Object[] textColumns(List<List<Object>> rows) {
         Object[] columns = new Object[rows.getFirst().size()];
         for (int column = 0; column < columns.length; column++) {
-            @Nullable String[] texts = new String[rows.size()];
-            for (int row = 0; row < texts.length; row++) {
-                Object value = rows.get(row).get(column);
-                texts[row] = (value instanceof Null) ? null : value.toString();
-            }
-            columns[column] = texts;
+            int index = column;
+            columns[column] = new TextArray(rows.stream().map((row) -> row.get(index)).toList());
         }
         return columns;
     }
@@ -116,6 +123,7 @@ public final class Sql {
             switch (parameter) {
                 case Null absent -> statement.setNull(++index, absent.type());
                 case Escapable value -> statement.setString(++index, value.encodeFor(statement.getConnection()));
+                case TextArray array -> statement.setObject(++index, array.encodeFor(statement.getConnection()));
                 case byte[] bytes -> statement.setBytes(++index, bytes);
                 default -> statement.setObject(++index, parameter);
             }

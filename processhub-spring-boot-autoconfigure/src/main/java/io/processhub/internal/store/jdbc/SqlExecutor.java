@@ -267,22 +267,20 @@ public final class SqlExecutor {
             }
             catch (SQLException ex) {
                 SqlFailure kind = SqlFailure.of(ex);
+                if (kind == SqlFailure.READ_ONLY) {
+                    // Any pool would keep the connection after the primary has moved.
+                    abort();
+                    SqlExecutor.this.readOnly = new Outage(describe(ex),
+                            System.nanoTime() + PAUSE_AFTER_ERROR.toNanos());
+                }
                 if ((kind == SqlFailure.UNAVAILABLE || kind == SqlFailure.READ_ONLY)
                         && SqlExecutor.this.database instanceof HubConnectionPool pool) {
                     abort();
                     pool.closeIdle();
-                    if (kind == SqlFailure.READ_ONLY) {
-                        SqlExecutor.this.readOnly = new Outage(describe(ex),
-                                System.nanoTime() + PAUSE_AFTER_ERROR.toNanos());
-                    }
-                    else if (!isAbandoned()) {
-                        // Otherwise the timeout is the cause, and has been reported.
+                    // Otherwise the timeout is the cause, and has been reported.
+                    if (kind == SqlFailure.UNAVAILABLE && !isAbandoned()) {
                         pause(describe(ex), PAUSE_AFTER_ERROR);
                     }
-                }
-                else if (kind == SqlFailure.READ_ONLY) {
-                    // The application's pool would keep it after the primary has moved.
-                    abort();
                 }
                 throw ex;
             }

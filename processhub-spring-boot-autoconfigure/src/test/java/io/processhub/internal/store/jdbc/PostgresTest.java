@@ -72,6 +72,17 @@ class PostgresTest {
             .withMessageContaining("permission denied for table guarded_child");
     }
 
+    @Test
+    void textThatTheEncodingLacksIsEscapedInArraysToo() {
+        new JdbcTemplate(postgres.database())
+            .execute("create database latin template template0 locale 'C' encoding 'LATIN1'");
+        Sql query = new Sql("select unnest(?::text[])", Sql.textColumns(List.of(List.of(Sql.escapable("\u0416")))));
+        List<String> stored = new SqlExecutor(
+                new DriverManagerDataSource(postgres.url().replace("/postgres", "/latin")), TestApplications.LONG)
+            .execute((session) -> session.query(query, (row) -> row.getString(1)));
+        assertThat(stored).containsExactly("\\u0416");
+    }
+
     @Nested
     class StatesWithRewrittenBatches extends JdbcStatesContract {
 

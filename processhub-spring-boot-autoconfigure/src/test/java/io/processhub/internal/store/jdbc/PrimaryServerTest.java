@@ -3,6 +3,10 @@ package io.processhub.internal.store.jdbc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
@@ -49,6 +53,29 @@ class PrimaryServerTest {
                 name.switchTo(standby.url());
                 readers.awaitRecord(2);
             }
+        }
+    }
+
+    /** An exhausted pool or server might not provide another connection. */
+    @Test
+    void theArbiterKeepsItsConnectionThroughAPauseOfTheNetwork() throws Exception {
+        try (PostgresServer server = PostgresServer.startOrSkip();
+                DatabaseEndpoint name = new DatabaseEndpoint(server.url())) {
+            createRecord(server.database(), 1);
+            JdbcArbiter arbiter = new JdbcArbiter(new DriverManagerDataSource(name.url() + "&ApplicationName=arbiter"),
+                    TABLES, "hub", TIMEOUT);
+            Supplier<List<Long>> sessions = () -> {
+                assertThat(arbiter.ask(CallArbiter.touch(1))).succeedsWithin(TIMEOUT);
+                return new JdbcTemplate(server.database())
+                    .queryForList("select pid from pg_stat_activity where application_name = 'arbiter'", Long.class);
+            };
+            List<Long> before = sessions.get();
+            name.pauseAt("pg_is_in_recovery");
+            CompletableFuture<?> paused = CompletableFuture.runAsync(() -> await().until(name::isPaused))
+                .thenRunAsync(name::resume, CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS));
+            await().until(() -> !sessions.get().isEmpty() && paused.isDone());
+            assertThat(sessions.get()).isEqualTo(before);
+            arbiter.release();
         }
     }
 
