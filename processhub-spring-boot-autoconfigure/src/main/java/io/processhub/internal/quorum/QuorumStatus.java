@@ -222,8 +222,18 @@ public final class QuorumStatus {
         this.rejectingCalls = this.rejecting && !(this.everHeld && this.voting.isArbitrated());
         this.awaitingAbsentVoters = !this.everHeld && this.voterSets.isAwaitingAbsentVoters();
         this.mayBeReplaced = this.everHeld && this.voterSets.mayBeReplaced();
+        boolean wasCutOff = this.cutOff;
         this.cutOff = this.mayBeReplaced && !this.lease.isValid()
                 && this.member.hasRunFor(cutOffDelay(), this.lease.until());
+        if (this.cutOff && !wasCutOff && this.held && !leaves) {
+            this.member
+                .warn("The children on this member are suspended, because it has neither the votes of all members nor"
+                        + " a recent commit in the arbiter database. They resume when it gets either."
+                        + describeSilentVoters());
+        }
+        else if (wasCutOff && before && this.lease.isValid()) {
+            this.member.info("This member has a lease again, and its children resume.");
+        }
         publish();
         updateMergePreference();
         if (before != this.held) {

@@ -24,8 +24,11 @@ final class Resignations {
     /** Lease durations for which a leaving voter first waits for a new record. */
     private static final int DELAY_LEASES = 2;
 
-    /** The same for a voter that still has children while another one leaves. */
-    private static final int HANDOVER_LEASES = 10;
+    /**
+     * The same for a voter that still has children while another one leaves. A container
+     * may be killed 10 s after its SIGTERM.
+     */
+    private static final int HANDOVER_LEASES = 5;
 
     /** Lease durations for which it then waits for the acknowledgments. */
     private static final int TIMEOUT_LEASES = 10;

@@ -186,6 +186,8 @@ class SlowMembersSimulationTest {
             assertThat(tenants.stage.advanceUntil(5000, isolated::isCutOff)).isFalse();
             tenants.stage.await("the eviction", () -> other.quorum().required() == 1);
             assertThat(isolated.isCutOff()).isTrue();
+            assertThat(tenants.stage.simulation().trace()).filteredOn((line) -> line.contains("are suspended, because"))
+                .hasSize(1);
             assertThat(other.isCutOff()).isFalse();
         });
     }
@@ -318,7 +320,7 @@ class SlowMembersSimulationTest {
      * The shutdown timeout, or the orchestrator, ends them before their work has ended.
      */
     @ParameterizedTest
-    @CsvSource({ "1, 3000", "2, 11000" })
+    @CsvSource({ "1, 3000", "2, 6000" })
     void membersThatCannotHandOverDuringAnOutageStopNobodyElse(int count, int millis) {
         Seeds.run(6, (seed) -> {
             Tenants tenants = new Tenants(seed, PRESET, 3);
