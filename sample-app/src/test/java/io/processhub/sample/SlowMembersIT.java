@@ -409,7 +409,7 @@ class SlowMembersIT {
     @Tag("long")
     @Test
     void aThousandRangesDelayNoTakeoverBeyondThreeSeconds() throws Exception {
-        killTwoOfThree("kill-ranges", Duration.ofSeconds(3),  TenantDeployment::startAllRanges);
+        killTwoOfThree("kill-ranges", Duration.ofSeconds(3), TenantDeployment::startAllRanges);
     }
 
     private void killTwoOfThree(String name, Duration limit, Consumer<TenantDeployment> preparation) throws Exception {
