@@ -69,7 +69,8 @@ final class Evictions {
         if (since != null && !this.lease.confirmedAt().isBefore(since)) {
             this.evictedAt = null;
         }
-        else if (since != null && isIgnored(since)
+        // After a merge, the voters need time to respond.
+        else if (since != null && isIgnored(since) && isIgnored(this.member.membership().lastArrival())
                 && this.voters.keySet().stream().map(this.lease::lastResponse).allMatch(this::isIgnored)) {
             this.evictedAt = null;
             leave(present);

@@ -426,6 +426,26 @@ class SlowMembersSimulationTest {
         });
     }
 
+    @Test
+    void anEvictedMemberThatHasJustMergedDoesNotLeaveAgain() {
+        Seeds.run(2, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 2);
+            Simulation simulation = tenants.stage.simulation();
+            SimNode evicted = tenants.nodes().getLast();
+            tenants.arbiter().cut(evicted, Duration.ofSeconds(5));
+            simulation.sides().split(List.of(evicted), 5, 10);
+            tenants.stage.await("news of the eviction", () -> evicted.quorum().required() == 1);
+            tenants.stage.advance(450);
+            simulation.network()
+                .delayRule((_, _, message) -> Duration
+                    .ofMillis((message instanceof VotingMessage.LeaseResponse) ? 450 : 0));
+            simulation.sides().merge();
+            tenants.stage.advance(3000);
+            assertThat(simulation.trace()).noneMatch((line) -> line.contains("This member was evicted"));
+            assertThat(evicted.quorum().required()).isEqualTo(2);
+        });
+    }
+
     @Tag("extended")
     @Test
     void noChildIsActiveTwiceWhenSlownessMeetsOtherFaults() {
