@@ -43,6 +43,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -148,7 +149,8 @@ class MillionRowsTest {
         jdbc.update(
                 "insert into PROCESSHUB_CHILD select 'hub', floor(n / 3690) - 271, concat('k', n), 'worker', null, ?, 1, 1, 1, 0"
                         + million,
-                new ChildColumns("hub").values(7, JdbcRegistryContract.row("a", 1, 1, 1, 0)).get(5));
+                ReflectionTestUtils.getField(
+                        new ChildColumns("hub").values(7, JdbcRegistryContract.row("a", 1, 1, 1, 0)).get(5), "text"));
     }
 
     private Map<String, Runnable> operations(DataSource database) {
