@@ -22,7 +22,7 @@ final class Client {
     private static final int SHORT_WAIT = 700;
 
     /**
-     * Between the time limit of the hub's statements and a transaction's idle timeout.
+     * Between the timeout of the hub's statements and a transaction's idle timeout.
      */
     private static final int LONG_WAIT = 15_000;
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the arbiter's record at every renewal. An evicted member thus learns of its
  * eviction, and a minority of the confirmations of a majority. The reads do not wait for
  * {@link Arbitration}'s writes, which can be slow. They renew no lease, because a former
- * primary may answer them.
+ * primary may serve them.
  */
 final class ArbiterPoller {
 

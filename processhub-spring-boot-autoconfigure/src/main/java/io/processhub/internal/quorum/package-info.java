@@ -39,7 +39,7 @@
  * <p>
  * <b>A voter also renews its lease by a commit to the record</b>, so it does not depend
  * on the other voters while the arbiter accepts writes. A read would not do, because a
- * former primary may answer it. They reserve its children for as long as it is a voter,
+ * former primary may serve it. They reserve its children for as long as it is a voter,
  * and for slightly more than a lease duration after they learn of its eviction, which
  * follows its last commit. An eviction is therefore safe at any time. It is prompt after
  * closed connections, and patient with silence ({@link LiveVoterSelector}).
