@@ -61,8 +61,6 @@
     <skipITs>${skipTests}</skipITs>
     <!-- CONTRIBUTING.md describes these tags. -->
     <excludedGroups>extended,root,long</excludedGroups>
-    <!-- More than one, because cluster tests often wait for leases and members. -->
-    <processhub.tests.forks-per-core>2</processhub.tests.forks-per-core>
     <!-- Skipped in every module except the sample, so that spring-boot:run works from the root. -->
     <spring-boot.run.skip>true</spring-boot.run.skip>
     <!-- Test output goes to target/*-reports/*-output.txt. Set to false to see it on the console. -->

@@ -350,7 +350,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Sizes the number of test JVMs to the machine. Surefire's own "2C" has no upper limit, so it could exhaust the memory of
+      <!-- Runs one test JVM per core. Surefire's own "1C" has no upper limit, so it could exhaust the memory of
            a machine with many cores. -DforkCount overrides the result. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -365,7 +365,6 @@
             </goals>
             <configuration>
               <cpuCount>processhub.tests.forks</cpuCount>
-              <factor>${processhub.tests.forks-per-core}</factor>
             </configuration>
           </execution>
           <execution>

@@ -136,6 +136,18 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../processhub-spring-boot-autoconfigure/src/test/resources</directory>
+        <includes>
+          <include>junit-platform.properties</include>
+          <include>META-INF/services/org.junit.*</include>
+        </includes>
+      </testResource>
+    </testResources>
     <plugins>
       <!-- The tests share the library's fixtures for database servers and member JVMs. A test jar would be published, and would
            also bring the library's test configuration. -->
@@ -156,7 +168,8 @@
                 <include>io/processhub/generated/**/*.java</include>
                 <include>io/processhub/support/CommandServer.java</include>
                 <include>io/processhub/support/DatabaseEndpoint.java</include>
-                <include>io/processhub/support/DatabaseProcess.java</include>
+                <include>io/processhub/support/DatabaseServer.java</include>
+                <include>io/processhub/support/FixedPlacement.java</include>
                 <include>io/processhub/support/JvmCluster.java</include>
                 <include>io/processhub/support/MariaDbServer.java</include>
                 <include>io/processhub/support/MySqlServer.java</include>
@@ -165,6 +178,8 @@
                 <include>io/processhub/support/PreviousRelease.java</include>
                 <include>io/processhub/support/TestApplications.java</include>
                 <include>io/processhub/support/TestCluster.java</include>
+                <include>io/processhub/support/TestDatabase.java</include>
+                <include>io/processhub/support/TestDefaultsExtension.java</include>
                 <include>io/processhub/support/TestJvm.java</include>
                 <include>io/processhub/test/NetworkSwitch.java</include>
               </testIncludes>

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +95,7 @@ class DeploymentTest {
     @Test
     void applicationStartsWithKubernetesSettings() throws Exception {
         List<String> here = List.of("server.address=127.0.0.1", "server.port=0", "management.server.port=0",
-                "processhub.cluster.bind-address=127.0.0.1", "test.database=" + PresetCluster.inMemory());
+                "processhub.cluster.bind-address=127.0.0.1", "test.database=" + H2Databases.url());
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(Feeds.class,
                 TestApplications.Database.class)
             .properties(this.settings)

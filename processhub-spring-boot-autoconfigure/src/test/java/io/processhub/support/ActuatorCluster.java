@@ -33,7 +33,7 @@ public final class ActuatorCluster implements BeforeAllCallback, AfterAllCallbac
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        TestCluster cluster = new TestCluster();
+        TestApplications cluster = new TestApplications();
         this.members.add(WebMember.start(cluster, "processhub.cluster.labels.parks=here"));
         this.members.add(WebMember.start(cluster, "management.endpoint.processhub.show-values=always"));
         this.members.add(WebMember.start(cluster, "management.endpoint.processhub.access=unrestricted"));

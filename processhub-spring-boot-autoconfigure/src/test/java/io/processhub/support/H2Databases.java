@@ -18,9 +18,13 @@ public final class H2Databases {
     private H2Databases() {
     }
 
-    /** Create an in-memory database that lasts until the JVM exits. */
+    /** Return the URL of a new in-memory database that lasts until the JVM exits. */
+    public static String url() {
+        return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    }
+
     public static DataSource inMemory() {
-        return JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1", "sa", "");
+        return JdbcConnectionPool.create(url(), "sa", "");
     }
 
     /**

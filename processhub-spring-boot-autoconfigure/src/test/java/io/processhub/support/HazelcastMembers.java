@@ -1,40 +1,50 @@
 package io.processhub.support;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.test.HazelcastTestSupport;
+import com.hazelcast.test.SplitBrainTestSupport;
+import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.test.FreePorts;
 
 import static org.awaitility.Awaitility.await;
 
-/** An isolated cluster of Hazelcast members in this JVM, on free loopback ports. */
+/**
+ * The Hazelcast members of {@link TestHubs}, which tests of the adapters also use without
+ * a hub.
+ */
 public final class HazelcastMembers implements AutoCloseable {
 
-    static final int PORTS = 6;
-
     public final HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())
-        .withPorts(FreePorts.first(PORTS), PORTS);
+        .withPorts(FixedPlacement.ports(), FixedPlacement.PORTS);
 
-    private final List<HazelcastInstance> started = new ArrayList<>();
+    private final List<HazelcastInstance> started = new CopyOnWriteArrayList<>();
 
     private final Map<String, Object> context = new HashMap<>();
 
     private final UnaryOperator<Config> customizer;
+
+    private Function<Config, HazelcastInstance> starter = HazelcastMember::start;
+
+    /** Start no member yet, and later ones on Hazelcast's mock network, which can be split. */
+    public static HazelcastMembers onMockNetwork(int maximum) {
+        HazelcastMembers members = new HazelcastMembers(0);
+        members.starter = new TestHazelcastInstanceFactory(maximum)::newHazelcastInstance;
+        return members;
+    }
 
     /**
      * Start members with a long backup timeout, so that even on a busy machine a write is
@@ -67,8 +77,12 @@ public final class HazelcastMembers implements AutoCloseable {
     }
 
     public HazelcastInstance start() {
-        HazelcastInstance member = HazelcastMember.start(this.customizer.apply(HazelcastConfigs.of(this.settings))
+        return start(this.customizer.apply(HazelcastConfigs.of(this.settings))
             .setUserContext(new ConcurrentHashMap<>(this.context)));
+    }
+
+    public HazelcastInstance start(Config config) {
+        HazelcastInstance member = this.starter.apply(config);
         this.started.add(member);
         return member;
     }
@@ -93,13 +107,34 @@ public final class HazelcastMembers implements AutoCloseable {
         });
     }
 
-    @Override
-    public void close() {
-        this.started.forEach((member) -> member.getLifecycleService().terminate());
+    public void disconnect(HazelcastInstance one, HazelcastInstance other) {
+        SplitBrainTestSupport.blockCommunicationBetween(one, other);
+        HazelcastTestSupport.closeConnectionBetween(one, other);
     }
 
-    public static ServerSocket listen(int port) throws IOException {
-        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+    public void reconnect(HazelcastInstance one, HazelcastInstance other) {
+        SplitBrainTestSupport.unblockCommunicationBetween(one, other);
+    }
+
+    /** Disconnect the two members of a cluster and wait until each is alone. */
+    public void split(HazelcastInstance one, HazelcastInstance other) {
+        disconnect(one, other);
+        await().until(() -> size(one) == 1 && size(other) == 1);
+    }
+
+    /** Reconnect two members and wait until they form one cluster. */
+    public void merge(HazelcastInstance one, HazelcastInstance other) {
+        reconnect(one, other);
+        await().until(() -> size(one) == 2 && size(other) == 2);
+    }
+
+    private static int size(HazelcastInstance member) {
+        return member.getCluster().getMembers().size();
+    }
+
+    @Override
+    public void close() {
+        this.started.parallelStream().forEach((member) -> member.getLifecycleService().terminate());
     }
 
 }

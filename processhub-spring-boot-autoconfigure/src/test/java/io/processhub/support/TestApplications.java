@@ -3,6 +3,10 @@ package io.processhub.support;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -12,6 +16,8 @@ import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.test.ConcurrentStartup;
+import io.processhub.test.ClusterTestKit;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
@@ -19,10 +25,15 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.awaitility.Awaitility.await;
 
-/** Runs Spring Boot applications in this JVM as the members of an isolated cluster. */
+/**
+ * The harness for Spring Boot applications in this JVM, which are the members of an
+ * isolated cluster.
+ */
 public final class TestApplications implements AutoCloseable {
 
     /**
@@ -33,19 +44,77 @@ public final class TestApplications implements AutoCloseable {
 
     public final TestCluster cluster = new TestCluster();
 
-    private final List<ConfigurableApplicationContext> contexts = new ArrayList<>();
+    private final List<ConfigurableApplicationContext> contexts = new CopyOnWriteArrayList<>();
+
+    private final Map<ProcessHubTemplate, ConfigurableApplicationContext> byHub = new ConcurrentHashMap<>();
+
+    private final @Nullable String presetDatabase;
+
+    private final String[] common;
+
+    public TestApplications() {
+        this(null);
+    }
+
+    private TestApplications(@Nullable String presetDatabase, String... common) {
+        this.presetDatabase = presetDatabase;
+        this.common = common;
+    }
+
+    /**
+     * Use the database preset. Each member has its own port range, so members can find
+     * each other only through the database.
+     */
+    public static TestApplications withPreset(String url, String... common) {
+        return new TestApplications(url, common);
+    }
+
+    /**
+     * Return the library's own kit with the same defaults, for a test that needs kills,
+     * partitions or a test clock.
+     */
+    public static ClusterTestKit kit(Class<?>... sources) {
+        return ClusterTestKit.of(sources)
+            .properties(TestCluster.LONG_LEASE, "spring.main.web-application-type=none", "processhub.cluster.port=" + FixedPlacement.ports());
+    }
 
     public ConfigurableApplicationContext start(Class<?> application, String... properties) {
-        ConfigurableApplicationContext context = run(new SpringApplicationBuilder(application),
-                this.cluster.properties(properties));
+        return start(List.of(application), properties);
+    }
+
+    public ConfigurableApplicationContext start(List<Class<?>> sources, String... properties) {
+        List<String> defaults = new ArrayList<>(List.of(TestCluster.LONG_LEASE));
+        defaults.addAll((this.presetDatabase == null) ? List.of(this.cluster.properties())
+                : List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
+                        "spring.application.name=" + sources.getFirst().getSimpleName(),
+                        "test.database=" + this.presetDatabase, "processhub.preset=database",
+                        "processhub.cluster.bind-address=127.0.0.1", "processhub.cluster.port=" + FixedPlacement.ports()));
+        defaults.addAll(List.of(this.common));
+        ConfigurableApplicationContext context = run(new SpringApplicationBuilder(sources.toArray(Class<?>[]::new)),
+                TestCluster.merge(defaults, properties));
         this.contexts.add(context);
         return context;
+    }
+
+    public ProcessHubTemplate startHub(Class<?> application, String... properties) {
+        ConfigurableApplicationContext context = start(application, properties);
+        this.byHub.put(context.getBean(ProcessHubTemplate.class), context);
+        return context.getBean(ProcessHubTemplate.class);
+    }
+
+    public ConfigurableApplicationContext context(ProcessHubTemplate hub) {
+        return Objects.requireNonNull(this.byHub.get(hub));
+    }
+
+    /** Return a template for the database of the preset. */
+    public JdbcTemplate jdbc() {
+        return new JdbcTemplate(new DriverManagerDataSource(Objects.requireNonNull(this.presetDatabase)));
     }
 
     /** Start several members and wait until they see each other and have a quorum. */
     public List<ProcessHubTemplate> startAll(int count, Class<?> application, String... properties) {
         List<ProcessHubTemplate> hubs = IntStream.range(0, count)
-            .mapToObj((i) -> start(application, properties).getBean(ProcessHubTemplate.class))
+            .mapToObj((i) -> startHub(application, properties))
             .toList();
         await().atMost(LONG)
             .until(() -> hubs.stream().allMatch((hub) -> hub.members().size() == count && hub.quorum().held()));

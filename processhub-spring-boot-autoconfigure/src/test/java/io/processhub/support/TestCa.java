@@ -115,7 +115,7 @@ public final class TestCa {
 
     /** Run shell commands that use OpenSSL, and require them to succeed. */
     public static void run(Path directory, String commands) throws IOException {
-        Prerequisites.require(DatabaseProcess.program("openssl").isPresent(), "OpenSSL is installed");
+        Prerequisites.require(DatabaseServer.program("openssl").isPresent(), "OpenSSL is installed");
         Process shell = new ProcessBuilder("sh", "-ec", commands).directory(directory.toFile())
             .redirectErrorStream(true)
             .start();

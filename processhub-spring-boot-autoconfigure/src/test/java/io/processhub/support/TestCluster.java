@@ -1,25 +1,28 @@
 package io.processhub.support;
 
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-
-import io.processhub.test.FreePorts;
+import java.util.stream.Stream;
 
 /**
  * The settings of an isolated cluster, which has a unique name and its own port range.
  */
 public final class TestCluster {
 
-    private static final int PORTS = 10;
+    /**
+     * The lease of tests that do not concern leases: the longest that the default
+     * heartbeat timeout allows.
+     */
+    public static final Duration LEASE = Duration.ofMillis(2500);
+
+    public static final String LONG_LEASE = "processhub.lease-duration=" + LEASE.toMillis() + "ms";
 
     private final String name = "test-" + UUID.randomUUID();
 
-    private final int port = FreePorts.first(PORTS);
+    private final int port = FixedPlacement.ports();
 
     public int port() {
         return this.port;
@@ -29,17 +32,18 @@ public final class TestCluster {
         return this.name;
     }
 
-    /** Return the properties of a member of this cluster, followed by the given ones. */
+    /** Return the properties of a member of this cluster. The given ones take precedence. */
     public String[] properties(String... more) {
-        List<String> properties = new ArrayList<>(
-                List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
-                        "processhub.cluster.name=" + this.name, "processhub.cluster.port=" + this.port));
-        properties.addAll(Arrays.asList(more));
-        return properties.toArray(String[]::new);
+        return merge(List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
+                "processhub.cluster.name=" + this.name, "processhub.cluster.port=" + this.port), more);
     }
 
-    public static ServerSocket listen(int port) throws IOException {
-        return new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"));
+    /** Combine properties, of which the last one with each name applies. */
+    public static String[] merge(List<String> defaults, String... more) {
+        Map<String, String> byName = new LinkedHashMap<>();
+        Stream.concat(defaults.stream(), Stream.of(more))
+            .forEach((property) -> byName.put(property.split("=", 2)[0], property));
+        return byName.values().toArray(String[]::new);
     }
 
 }

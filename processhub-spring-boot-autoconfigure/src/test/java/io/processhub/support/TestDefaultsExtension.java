@@ -1,22 +1,55 @@
 package io.processhub.support;
 
+import java.io.IOException;
+import java.time.Duration;
+
 import io.processhub.internal.json.ValueJson;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.extension.Extension;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
 /**
- * An auto-detected JUnit extension that prepares each test JVM for a busy machine.
+ * An auto-detected JUnit extension that makes tests independent of a busy machine and of
+ * the tests that ran before.
  */
-public final class TestDefaultsExtension implements Extension {
+public final class TestDefaultsExtension
+        implements TestInstancePreConstructCallback, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
 
     public TestDefaultsExtension() {
         Awaitility.setDefaultTimeout(TestApplications.LONG);
+        Awaitility.setDefaultPollDelay(Duration.ZERO);
+        Awaitility.setDefaultPollInterval(Duration.ofMillis(25));
         // An exception on a thread of a killed member would otherwise fail whichever test
         // is waiting at that moment.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
         // Jackson's Kotlin module is on the test class path and loads kotlin-reflect on
         // first use. That takes seconds, which would count toward the timeout of a call.
         ValueJson.PLAIN.read(ValueJson.PLAIN.write(new WarmUp("text", 1), WarmUp.class), WarmUp.class);
+    }
+
+    /** A test with one instance per class is created before {@link #beforeAll}. */
+    @Override
+    public void preConstructTestInstance(TestInstanceFactoryContext instance, ExtensionContext context) {
+        beforeAll(context);
+    }
+
+    @Override
+    public void beforeAll(ExtensionContext context) {
+        FixedPlacement.useFor(context.getUniqueId().replaceFirst("(?s).*?class(?:-template)?:([^]]*).*", "$1"));
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) throws IOException {
+        FixedPlacement.release();
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) throws IOException {
+        FixedPlacement.release();
     }
 
     record WarmUp(String text, long number) {

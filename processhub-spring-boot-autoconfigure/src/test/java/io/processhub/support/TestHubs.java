@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
@@ -34,7 +33,6 @@ import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.hazelcast.HazelcastBackups;
-import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
@@ -52,20 +50,19 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
 import io.processhub.synchronization.PubSub;
-import io.processhub.test.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A test cluster in this JVM. Each member of the hub has its own Hazelcast member on a
- * free loopback port.
+ * The harness for hubs without Spring. Each member of the hub has its own Hazelcast
+ * member in this JVM.
  */
 public class TestHubs implements AutoCloseable {
 
-    public static final int PORTS = 10;
+    private final HazelcastMembers nodes = new HazelcastMembers(0);
 
-    private HazelcastSettings hazelcast;
+    private HazelcastSettings hazelcast = this.nodes.settings;
 
     private HubSettings settings;
 
@@ -122,18 +119,16 @@ public class TestHubs implements AutoCloseable {
             PartitionToleranceStrategy partitionTolerance, SynchronizationStrategy synchronization,
             MigrationStrategy migration) {
         this(new HubSettings("test", distribution, redundancy, migration, synchronization, partitionTolerance,
-                LeaseSettings.DEFAULT, restart));
+                new LeaseSettings(TestCluster.LEASE, false), restart));
     }
 
     public TestHubs(HubSettings settings) {
         this.settings = settings;
-        this.hazelcast = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())
-            .withPorts(FreePorts.first(PORTS), PORTS);
     }
 
     /** Share the cluster with any JVM that uses the same first port. */
     public final void shareCluster(int port) {
-        this.hazelcast = this.hazelcast.withClusterName("shared-" + port).withPorts(port, PORTS);
+        this.hazelcast = this.hazelcast.withClusterName("shared-" + port).withPorts(port, FixedPlacement.PORTS);
     }
 
     /**
@@ -262,7 +257,7 @@ public class TestHubs implements AutoCloseable {
         if (this.settings.partitionTolerance().quorum(1) > 0) {
             HazelcastConfigs.protect(config, this.settings.hubId(), guard);
         }
-        return join(HazelcastMember.start(config), workers.get(), guard);
+        return join(this.nodes.start(config), workers.get(), guard);
     }
 
     /** Add a member that uses a Hazelcast instance started by the test. */
@@ -285,7 +280,7 @@ public class TestHubs implements AutoCloseable {
 
     /** Start a Hazelcast member without a hub. */
     public HazelcastInstance startHazelcast() {
-        return HazelcastMember.start(this.hazelcast);
+        return this.nodes.start(HazelcastConfigs.of(this.hazelcast));
     }
 
     public List<TestMember> members() {
@@ -376,6 +371,7 @@ public class TestHubs implements AutoCloseable {
     @Override
     public void close() {
         this.members.parallelStream().forEach(TestMember::kill);
+        this.nodes.close();
         this.members.forEach((member) -> member.stopHub(Duration.ofMillis(1)));
     }
 

@@ -6,7 +6,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -33,11 +32,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.actuate.audit.AuditEvent;
 import org.springframework.boot.actuate.audit.listener.AbstractAuditListener;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -54,30 +51,27 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    public static WebMember start(TestCluster cluster, String... properties) {
+    public static WebMember start(TestApplications cluster, String... properties) {
         return start(List.of(Application.class), cluster, properties);
     }
 
     /**
      * Start a member whose connections to other members can be blocked with {@link #cut}.
      */
-    public static WebMember startCuttable(TestCluster cluster, String... properties) {
+    public static WebMember startCuttable(TestApplications cluster, String... properties) {
         return start(List.of(Application.class, Cuttable.class), cluster, properties);
     }
 
     /** Start a member with an additional configuration class. */
-    public static WebMember startWith(Class<?> beans, TestCluster cluster, String... properties) {
+    public static WebMember startWith(Class<?> beans, TestApplications cluster, String... properties) {
         return start(List.of(Application.class, beans), cluster, properties);
     }
 
-    private static WebMember start(List<Class<?>> sources, TestCluster cluster, String... properties) {
-        List<String> arguments = new ArrayList<>(List.of("server.port=0", "management.endpoints.web.exposure.include=*",
+    private static WebMember start(List<Class<?>> sources, TestApplications cluster, String... properties) {
+        List<String> defaults = List.of("spring.main.web-application-type=servlet", "server.port=0", "management.endpoints.web.exposure.include=*",
                 "management.endpoint.health.show-details=always", "processhub.restart.max-restarts=1",
-                "processhub.restart.within=10m", "processhub.restart.backoff.initial=1ms"));
-        arguments.addAll(List.of(cluster.properties(properties)));
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(sources.toArray(Class<?>[]::new))
-            .web(WebApplicationType.SERVLET)
-            .run(arguments.stream().map((line) -> "--" + line).toArray(String[]::new));
+                "processhub.restart.within=10m", "processhub.restart.backoff.initial=1ms");
+        ConfigurableApplicationContext context = cluster.start(sources, TestCluster.merge(defaults, properties));
         return new WebMember(context,
                 "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/actuator");
     }

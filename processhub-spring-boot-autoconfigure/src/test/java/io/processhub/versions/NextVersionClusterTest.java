@@ -2,11 +2,11 @@ package io.processhub.versions;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.processhub.support.H2Databases;
 import io.processhub.support.TestCluster;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.Test;
@@ -30,7 +30,7 @@ class NextVersionClusterTest {
     @TempDir
     private Path directory;
 
-    private final String database = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    private final String database = H2Databases.url();
 
     private final String[] properties = Stream
         .of(new TestCluster().properties("processhub.migration.strategy=hot-swap",

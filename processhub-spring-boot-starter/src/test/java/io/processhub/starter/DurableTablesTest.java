@@ -11,8 +11,7 @@ import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.autoconfigure.SeveralHubsAutoConfiguration;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.runtime.RegistryStore;
-import io.processhub.support.MySqlServer;
-import io.processhub.support.PostgresServer;
+import io.processhub.support.TestDatabase;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -69,10 +68,10 @@ class DurableTablesTest {
     @Test
     void bothToolsRunTheCompleteScriptOnEachDatabase() {
         migrate("h2", "jdbc:h2:mem:complete;DB_CLOSE_DELAY=-1");
-        try (PostgresServer server = PostgresServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.postgres()) {
             migrate("postgresql", server.url());
         }
-        try (MySqlServer server = MySqlServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.mySql()) {
             migrate("mysql", server.url());
         }
     }

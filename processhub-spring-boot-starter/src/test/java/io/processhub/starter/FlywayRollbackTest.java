@@ -10,8 +10,7 @@ import java.util.concurrent.Future;
 import javax.sql.DataSource;
 
 import io.processhub.durability.DurableTables;
-import io.processhub.support.MySqlServer;
-import io.processhub.support.PostgresServer;
+import io.processhub.support.TestDatabase;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,24 +33,24 @@ class FlywayRollbackTest {
 
     @Test
     void postgres() throws Exception {
-        try (PostgresServer server = PostgresServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.postgres()) {
             verify("postgresql", server.url(), 3);
         }
     }
 
     @Test
     void mySql() throws Exception {
-        try (MySqlServer server = MySqlServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.mySql()) {
             verify("mysql", server.url(), 3);
         }
     }
 
     @Test
     void callbackUsesTablesInAnotherSchemaAndNeedsNoRightsIfTheyAreComplete() {
-        try (PostgresServer server = PostgresServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.postgres()) {
             String callback = "classpath:io/processhub/flyway/postgresql";
-            JdbcTemplate jdbc = new JdbcTemplate(server.database());
-            jdbc.execute("create schema hub; alter database postgres set search_path = public, hub");
+            JdbcTemplate jdbc = server.jdbc();
+            jdbc.execute("create schema hub; alter database " + jdbc.queryForObject("select current_database()", String.class) + " set search_path = public, hub");
             new DurableTables("hub.PROCESSHUB_").create(server.database());
             assertThat(migrate(server.database(), OWN, callback)).isOne();
             assertThat(jdbc.queryForList("select schemaname from pg_tables where tablename like 'processhub%'",
@@ -60,9 +59,9 @@ class FlywayRollbackTest {
                 .containsOnly("hub");
 
             jdbc.execute(
-                    "create role app login; grant usage on schema hub to app; grant select, insert, update, delete on all tables in schema hub, public to app");
+                    "create role migrator login; grant usage on schema hub to migrator; grant select, insert, update, delete on all tables in schema hub, public to migrator");
             assertThat(
-                    migrate(new DriverManagerDataSource(server.url().replace("user=test", "user=app")), OWN, callback))
+                    migrate(new DriverManagerDataSource(server.url().replace("user=test", "user=migrator")), OWN, callback))
                 .isZero();
         }
     }

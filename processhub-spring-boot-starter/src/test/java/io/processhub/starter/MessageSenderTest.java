@@ -3,7 +3,6 @@ package io.processhub.starter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,6 +17,7 @@ import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
+import io.processhub.support.FixedPlacement;
 import io.processhub.test.FreePorts;
 import io.r2dbc.spi.ConnectionFactories;
 import jakarta.persistence.EntityManagerFactory;
@@ -74,7 +74,7 @@ class MessageSenderTest {
 
     private final ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
 
-    private final String id = UUID.randomUUID().toString();
+    private final String id = FixedPlacement.id();
 
     private void send(String text) {
         this.hub.send(Notes.class, this.id, (notes) -> notes.add(text));

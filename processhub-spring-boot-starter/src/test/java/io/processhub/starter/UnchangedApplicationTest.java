@@ -7,7 +7,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -24,9 +23,9 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.starter.HostApplication.Note;
 import io.processhub.starter.HostApplication.Work;
-import io.processhub.support.MariaDbServer;
-import io.processhub.support.PostgresServer;
+import io.processhub.support.FixedPlacement;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import io.processhub.test.FreePorts;
 import jakarta.persistence.EntityManager;
 import org.hibernate.FlushMode;
@@ -75,7 +74,7 @@ class UnchangedApplicationTest {
 
     private static final String IDLE_TIMEOUT = "processhub.durability.transaction-idle-timeout";
 
-    private static AutoCloseable server;
+    private static TestDatabase server;
 
     private static String url;
 
@@ -96,9 +95,8 @@ class UnchangedApplicationTest {
 
     @BeforeParameterizedClassInvocation
     static void start(String product) {
-        server = product.equals("PostgreSQL") ? PostgresServer.startOrSkip() : MariaDbServer.startOrSkip();
-        url = (server instanceof PostgresServer started) ? started.url()
-                : ((MariaDbServer) server).url().replace("mariadb", "mysql");
+        server = product.equals("PostgreSQL") ? TestDatabase.postgres() : TestDatabase.mariaDb();
+        url = server.url().replace("mariadb", "mysql");
         admin = new JdbcTemplate(new DriverManagerDataSource(url));
         admin.execute("create schema tenant");
         admin.execute("create table note (id varchar(40) primary key)");
@@ -347,7 +345,7 @@ class UnchangedApplicationTest {
     }
 
     private static String task(Consumer<State<Long>> task) {
-        String id = UUID.randomUUID().toString();
+        String id = FixedPlacement.id();
         HostApplication.TASKS.put(id, task);
         return id;
     }

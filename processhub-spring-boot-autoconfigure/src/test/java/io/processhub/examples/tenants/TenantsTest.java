@@ -13,7 +13,7 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.LongRun;
-import io.processhub.support.PostgresServer;
+import io.processhub.support.TestDatabase;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ class TenantsTest {
 
     @Test
     void childrenFollowTableDuringMembershipChangesAndSurviveFailedPolls() {
-        try (PostgresServer postgres = PostgresServer.startOrSkip()) {
+        try (TestDatabase postgres = TestDatabase.postgres()) {
             JdbcClient table = JdbcClient.create(postgres.database());
             table.sql("create table tenant (id varchar(40) primary key, plan varchar(20) not null)").update();
             table.sql("insert into tenant select 'tenant-' || n, 'small' from generate_series(1, ?) n")
@@ -81,7 +81,7 @@ class TenantsTest {
         assertThat(cluster.hub().withMetadata(ChildSource.METADATA, "tenants")).hasSize(TENANTS);
     }
 
-    private static void injectFailedEmptyAndSlowPolls(ProcessHubTemplate hub, PostgresServer postgres,
+    private static void injectFailedEmptyAndSlowPolls(ProcessHubTemplate hub, TestDatabase postgres,
             JdbcClient table) {
         Map<String, String> before = Map.copyOf(TenantFeed.RUNNING);
         table.sql("alter table tenant rename to hidden").update();

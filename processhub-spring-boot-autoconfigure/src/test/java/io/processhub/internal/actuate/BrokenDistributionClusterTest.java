@@ -10,7 +10,7 @@ import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.distribution.ConsistentHashing;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ class BrokenDistributionClusterTest {
     @Test
     void childAndRingAreStillShownAndFailureIsReported() {
         String beanName = StringUtils.uncapitalize(ClassUtils.getShortName(BreakableStrategy.class));
-        try (WebMember member = WebMember.startWith(BreakableStrategy.class, new TestCluster(),
+        try (WebMember member = WebMember.startWith(BreakableStrategy.class, new TestApplications(),
                 "processhub.distribution.strategy=" + beanName)) {
             member.hub().start(ChildSpec.of("child", "idle", new WebMember.Idle.Args("s3cret", 1))).join().orThrow();
             broken = true;

@@ -13,7 +13,7 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Scope;
 import io.processhub.support.PrometheusScrape;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +43,7 @@ class MovesEndpointClusterTest {
 
     @BeforeEach
     void start() {
-        TestCluster cluster = new TestCluster();
+        TestApplications cluster = new TestApplications();
         for (int i = 0; i < 3; i++) {
             this.members.add(WebMember.start(cluster, "management.endpoint.processhub.access=unrestricted",
                     "processhub.migration.strategy=hot-swap", "processhub.cluster.labels.place=" + i));

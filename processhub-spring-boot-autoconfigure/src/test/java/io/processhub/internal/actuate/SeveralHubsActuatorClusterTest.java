@@ -5,7 +5,7 @@ import java.util.List;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.PrometheusScrape;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +26,7 @@ class SeveralHubsActuatorClusterTest {
 
     @BeforeAll
     static void start() {
-        member = WebMember.start(new TestCluster(), "processhub.cluster.join.mode=single",
+        member = WebMember.start(new TestApplications(), "processhub.cluster.join.mode=single",
                 "processhub.hubs.prices.distribution.strategy=bounded-load",
                 "processhub.hubs.games.distribution.strategy=load-balancer",
                 "processhub.hubs.games.partition-tolerance.strategy=static-quorum",

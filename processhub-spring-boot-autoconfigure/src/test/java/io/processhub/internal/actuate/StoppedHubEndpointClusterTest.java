@@ -2,7 +2,7 @@ package io.processhub.internal.actuate;
 
 import java.util.List;
 
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.Tag;
@@ -20,7 +20,7 @@ class StoppedHubEndpointClusterTest {
 
     @Test
     void childIsNotReportedAsMissingWhileTheHubIsNotRunning() {
-        try (WebMember member = WebMember.startWith(EarlyRequests.class, new TestCluster(),
+        try (WebMember member = WebMember.startWith(EarlyRequests.class, new TestApplications(),
                 "processhub.cluster.join.mode=single", "management.endpoint.processhub.access=unrestricted")) {
             assertUnavailable(member.context().getBean(EarlyRequests.class).responses);
             assertThat(requestsForUnknownChild(member)).extracting(Response::status).containsOnly(404);

@@ -20,9 +20,9 @@ import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.transaction.AccountCluster;
 import io.processhub.internal.transaction.Accounts;
-import io.processhub.support.TestCluster;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.AfterAll;
@@ -64,14 +64,14 @@ class StoredDataEndpointClusterTest {
 
     @BeforeAll
     void start() {
-        TestCluster cluster = new TestCluster();
-        String url = AccountCluster.h2();
+        TestApplications cluster = new TestApplications();
+        String url = H2Databases.url();
         this.showing = member(cluster, url, "always");
         this.hiding = member(cluster, url, "never");
         await().until(() -> hub().members().stream().filter(Member::isUp).count() == 2);
     }
 
-    private static WebMember member(TestCluster cluster, String url, String show) {
+    private static WebMember member(TestApplications cluster, String url, String show) {
         return WebMember.startWith(Beans.class, cluster, "spring.datasource.url=" + url,
                 "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
                 "processhub.messages.max-attempts=1", "processhub.calls.blocked-after=1s",

@@ -75,7 +75,7 @@ class ApplicationLifecycleJvmTest {
 
     @Test
     void childrenRunOnlyWhileTheirDependenciesAreAvailable() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(2)) {
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class).properties(children()).start(2)) {
             assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
             TestMember first = cluster.members().getFirst();
             cluster.leave(first);
@@ -86,7 +86,7 @@ class ApplicationLifecycleJvmTest {
 
     @Test
     void childrenMoveToAnotherMemberWhileContextIsStopped() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(2)) {
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class).properties(children()).start(2)) {
             assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
             TestMember first = cluster.members().getFirst();
             TestMember second = cluster.members().getLast();
@@ -102,7 +102,7 @@ class ApplicationLifecycleJvmTest {
     /** Spring pauses a cached test context while another one is in use. */
     @Test
     void childrenWaitWhileTheirContextIsPaused() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).properties(children()).start(1)) {
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class).properties(children()).start(1)) {
             cluster.hub().start(ChildSpec.of("by hand", Courier.class)).join().orThrow();
             assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN + 1);
             ConfigurableApplicationContext context = cluster.members().getFirst().context();

@@ -8,10 +8,11 @@ import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.runtime.RegistryStore;
-import io.processhub.support.PresetCluster;
-import io.processhub.support.PresetCluster.CounterApi;
-import io.processhub.support.PresetCluster.Web;
-import io.processhub.support.PresetCluster.Worker;
+import io.processhub.support.Counters.CounterApi;
+import io.processhub.support.Counters.Web;
+import io.processhub.support.Counters.Worker;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.AutoClose;
@@ -34,11 +35,11 @@ import static org.awaitility.Awaitility.await;
 class DatabasePresetClusterTest {
 
     @AutoClose
-    private final PresetCluster cluster = new PresetCluster(PresetCluster.inMemory());
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url());
 
     @Test
     void missingTablesFailTheStartAndNameTheScript() {
-        assertThatThrownBy(() -> this.cluster.start(Worker.class, "processhub.durability.initialize-schema=never"))
+        assertThatThrownBy(() -> this.cluster.startHub(Worker.class, "processhub.durability.initialize-schema=never"))
             .rootCause()
             .hasMessageContainingAll("PROCESSHUB_MEMBER", "PROCESSHUB_MESSAGE")
             .isInstanceOfSatisfying(HubStartException.class,
@@ -49,14 +50,14 @@ class DatabasePresetClusterTest {
     @ValueSource(strings = { "cluster.advertised-address=127.0.0.1:0", "cluster.advertised-address=0.0.0.0",
             "cluster.ssl.key-rotation=0s", "partition-tolerance.database.lone-outage=1h", "hubs.one.preset=database" })
     void invalidValuesAreNamed(String property) {
-        assertThatThrownBy(() -> this.cluster.start(Web.class, "processhub." + property))
+        assertThatThrownBy(() -> this.cluster.startHub(Web.class, "processhub." + property))
             .hasStackTraceContaining("processhub." + property.substring(0, property.indexOf('=')));
     }
 
     @Tag("extended")
     @Test
     void eachPropertyOverridesThePreset(@TempDir Path directory) throws IOException {
-        ProcessHubTemplate hub = this.cluster.start(Worker.class,
+        ProcessHubTemplate hub = this.cluster.startHub(Worker.class,
                 new TestCa(directory, "ca").issue("member")
                     .writeTo(directory, "processhub.partition-tolerance.strategy=divergence",
                             "processhub.durability.store=none"));
@@ -72,11 +73,11 @@ class DatabasePresetClusterTest {
     @Test
     void theRowsInACopyOfTheDatabaseAreNeverDialed() {
         String plain = "processhub.cluster.ssl.generate-keys=false";
-        ProcessHubTemplate production = this.cluster.start(Worker.class, plain);
-        try (PresetCluster copy = new PresetCluster(PresetCluster.inMemory())) {
+        ProcessHubTemplate production = this.cluster.startHub(Worker.class, plain);
+        try (TestApplications copy = TestApplications.withPreset(H2Databases.url())) {
             this.cluster.jdbc().queryForList("script", String.class).forEach(copy.jdbc()::execute);
             assertThat(copy.jdbc().queryForList("select 1 from PROCESSHUB_MEMBER")).hasSize(1);
-            assertThat(copy.start(Worker.class, plain).members()).hasSize(1);
+            assertThat(copy.startHub(Worker.class, plain).members()).hasSize(1);
             assertThat(production.members()).hasSize(1);
         }
     }
@@ -84,9 +85,9 @@ class DatabasePresetClusterTest {
     @Tag("extended")
     @Test
     void theTestKitRunsAnApplicationWithThePreset() {
-        try (ClusterTestKit kit = ClusterTestKit.of(Worker.class)
+        try (ClusterTestKit kit = TestApplications.kit(Worker.class)
             .properties("processhub.preset=database", "spring.main.web-application-type=none",
-                    "test.database=" + PresetCluster.inMemory(), "processhub.children[0].id=m",
+                    "test.database=" + H2Databases.url(), "processhub.children[0].id=m",
                     "processhub.children[0].type=meter")
             .start(2)) {
             kit.kill(kit.awaitRunning("m"));
@@ -96,11 +97,11 @@ class DatabasePresetClusterTest {
 
     @Test
     void twoClustersWithoutThePresetReportEachOther(@TempDir Path directory, CapturedOutput output) {
-        try (PresetCluster old = new PresetCluster("jdbc:h2:file:" + directory.resolve("shared"),
+        try (TestApplications old = TestApplications.withPreset("jdbc:h2:file:" + directory.resolve("shared"),
                 "processhub.preset=none", "processhub.cluster.join.mode=single", "processhub.durability.store=jdbc",
                 "processhub.durability.initialize-schema=always")) {
-            HubParts first = old.context(old.start(Worker.class)).getBean(HubParts.class);
-            ProcessHubTemplate second = old.start(Worker.class);
+            HubParts first = old.context(old.startHub(Worker.class)).getBean(HubParts.class);
+            ProcessHubTemplate second = old.startHub(Worker.class);
             await().until(() -> first.clusterProblems().get().containsKey("otherCluster"));
             assertThat(output).contains("Another cluster uses the tables", "processhub.preset=database");
             assertThatThrownBy(() -> old.jdbc().execute("select 1 from PROCESSHUB_MEMBER"))

@@ -18,6 +18,7 @@ import io.processhub.HubEntity;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.State;
+import io.processhub.support.FixedPlacement;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
@@ -118,7 +119,7 @@ class FailureReportClusterTest {
     @Test
     void anOccupiedPortIsNamed(CapturedOutput output) throws IOException {
         int port = this.cluster.port();
-        try (ServerSocket socket = TestCluster.listen(port)) {
+        try (ServerSocket socket = FixedPlacement.listen(port)) {
             assertThat(socket.isBound()).isTrue();
             fail("processhub.cluster.join.mode=tcp", "processhub.cluster.join.members=127.0.0.1:" + port);
         }

@@ -27,8 +27,8 @@ import io.processhub.MessageReceiver;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import io.processhub.support.TestJvm;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
@@ -80,10 +80,10 @@ class SigtermJvmTest {
     }
 
     private void terminate(int remaining, String... more) throws Exception {
-        try (PostgresServer postgres = PostgresServer.startOrSkip();
+        try (TestDatabase postgres = TestDatabase.postgres();
                 TestApplications members = new TestApplications();
                 HttpClient client = HttpClient.newHttpClient()) {
-            JdbcTemplate sql = new JdbcTemplate(postgres.database());
+            JdbcTemplate sql = postgres.jdbc();
             sql.execute("create table batch (child text, number int); create table note (text text)");
             String[] properties = Stream.concat(Stream.of(more), Stream.of("test.database=" + postgres.url()))
                 .toArray(String[]::new);

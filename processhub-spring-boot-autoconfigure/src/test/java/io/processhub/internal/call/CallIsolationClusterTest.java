@@ -18,6 +18,7 @@ import io.processhub.Hook;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterEach;
@@ -57,7 +58,7 @@ class CallIsolationClusterTest {
     }
 
     private static ClusterTestKit start(int members, String... properties) {
-        return ClusterTestKit.of(Application.class)
+        return TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none")
             .properties(properties)
             .start(members);

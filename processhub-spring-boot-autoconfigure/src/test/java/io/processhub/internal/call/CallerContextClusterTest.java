@@ -10,6 +10,7 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,7 @@ class CallerContextClusterTest {
             .registerThreadLocalAccessor(new Slf4jThreadLocalAccessor("user"))
             .registerThreadLocalAccessor("tenant", TENANT)
             .registerThreadLocalAccessor("language", LANGUAGE);
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none")
             .start(2)) {
             cluster.hub().start(ChildSpec.of("a", Listener.class)).join().orThrow();

@@ -21,6 +21,7 @@ import io.processhub.MemberId;
 import io.processhub.MessageReceiver;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -55,7 +56,7 @@ class DeadlockClusterTest {
 
     @BeforeAll
     static void start() {
-        cluster = ClusterTestKit.of(Application.class).properties("spring.main.web-application-type=none").start(2);
+        cluster = TestApplications.kit(Application.class).properties("spring.main.web-application-type=none").start(2);
         cluster.hub()
             .startAll(Stream.of("a", "b", "c").map((id) -> ChildSpec.of(id, Relay.class, "")).toList())
             .join()

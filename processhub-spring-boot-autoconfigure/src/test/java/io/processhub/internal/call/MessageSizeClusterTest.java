@@ -11,6 +11,7 @@ import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterAll;
@@ -33,7 +34,7 @@ class MessageSizeClusterTest {
 
     @BeforeAll
     static void start() {
-        cluster = ClusterTestKit.of(Application.class)
+        cluster = TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none", "processhub.max-message-size=2KB")
             .start(2);
         cluster.hub().start(ChildSpec.of("echo", Echo.class)).join().orThrow();

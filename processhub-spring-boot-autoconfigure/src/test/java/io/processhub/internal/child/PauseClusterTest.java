@@ -36,6 +36,7 @@ import io.processhub.UpdateResult;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleStats;
 import io.processhub.internal.schedule.ScheduleStatus;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
@@ -213,7 +214,7 @@ class PauseClusterTest {
     void schedulesAndAlarmsWaitForTheResumeAndEntitiesAreRejected() {
         TestClock clock = new TestClock(Instant.parse("2030-01-01T00:00:00Z"));
         Application.WANTED.set(List.of());
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class, Timed.class)
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class, Timed.class)
             .properties("spring.main.web-application-type=none")
             .clock(clock)
             .start(1)) {
@@ -249,7 +250,7 @@ class PauseClusterTest {
 
     private static ClusterTestKit kit(String... properties) {
         Application.WANTED.set(List.of());
-        return ClusterTestKit.of(Application.class)
+        return TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none")
             .properties(properties);
     }

@@ -28,7 +28,6 @@ import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
-import io.processhub.support.TestCluster;
 import io.processhub.support.WebMember;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.AutoClose;
@@ -60,7 +59,7 @@ class AlarmLoadClusterTest {
     private Mail mail;
 
     private void start(String store) {
-        this.member = WebMember.startWith(Mail.class, new TestCluster(), "processhub.durability.store=" + store,
+        this.member = WebMember.startWith(Mail.class, new TestApplications(), "processhub.durability.store=" + store,
                 "test.database=jdbc:h2:mem:" + UUID.randomUUID(), "processhub.max-active-entities=" + COUNT / 4,
                 "processhub.save-timeout=" + LongRun.size(2, 5) + "s");
         this.mail = this.member.context().getBean(Mail.class);

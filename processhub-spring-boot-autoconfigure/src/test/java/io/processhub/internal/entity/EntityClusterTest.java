@@ -7,7 +7,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -27,6 +26,8 @@ import io.processhub.internal.entity.Wallets.PotApi;
 import io.processhub.internal.entity.Wallets.Probe;
 import io.processhub.internal.entity.Wallets.WalletApi;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -56,11 +57,11 @@ class EntityClusterTest {
 
     private final Probe probe = new Probe();
 
-    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    private final String url = H2Databases.url();
 
     private final JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url, "sa", ""));
 
-    private final ClusterTestKit cluster = ClusterTestKit.of(Wallets.class)
+    private final ClusterTestKit cluster = TestApplications.kit(Wallets.class)
         .properties("spring.datasource.url=" + this.url, "spring.datasource.username=sa",
                 "processhub.durability.store=jdbc", "processhub.durability.checkpoint-delay=1h",
                 "processhub.durability.cluster-settle=100ms", "processhub.max-state-size=1KB",
@@ -77,7 +78,7 @@ class EntityClusterTest {
 
     @BeforeEach
     void prepare() {
-        this.id = UUID.randomUUID().toString();
+        this.id = FixedPlacement.id();
         while (this.cluster.members().size() < 2) {
             this.cluster.join();
         }

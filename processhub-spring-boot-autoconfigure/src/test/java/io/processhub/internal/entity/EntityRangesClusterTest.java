@@ -12,8 +12,9 @@ import io.processhub.internal.entity.Wallets.WalletApi;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
-import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.support.H2Databases;
 import io.processhub.support.LongRun;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterAll;
@@ -34,8 +35,8 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class EntityRangesClusterTest {
 
-    private final ClusterTestKit cluster = ClusterTestKit.of(Wallets.class)
-        .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
+    private final ClusterTestKit cluster = TestApplications.kit(Wallets.class)
+        .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
                 "processhub.partition-tolerance.strategy=database", "processhub.lease-duration=3s",
                 "processhub.cluster.heartbeat-timeout=20s");
 

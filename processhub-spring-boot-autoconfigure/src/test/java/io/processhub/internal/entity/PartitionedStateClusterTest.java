@@ -54,7 +54,7 @@ import static org.awaitility.Awaitility.await;
 /** Checks what children remember after partitions and after the loss of every copy. */
 class PartitionedStateClusterTest {
 
-    private final ClusterTestKit cluster = ClusterTestKit.of(Tills.class);
+    private final ClusterTestKit cluster = TestApplications.kit(Tills.class);
 
     private final List<String> ids = new ArrayList<>();
 
@@ -229,7 +229,7 @@ class PartitionedStateClusterTest {
         String name = "processhub.cluster.name=" + UUID.randomUUID();
         this.cluster.properties(name);
         start("ordinary");
-        ClusterTestKit alone = ClusterTestKit.of(Tills.class).properties(name).start(1);
+        ClusterTestKit alone = TestApplications.kit(Tills.class).properties(name).start(1);
         try {
             for (String id : this.ids) {
                 alone.hub().start(ChildSpec.of(id, "ordinary", null)).join().orThrow();

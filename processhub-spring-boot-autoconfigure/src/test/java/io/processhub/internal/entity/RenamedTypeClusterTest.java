@@ -10,10 +10,9 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.entity.Purses.FirstRelease;
 import io.processhub.internal.entity.Purses.MoneyApi;
 import io.processhub.internal.entity.Purses.SecondRelease;
-import io.processhub.support.MariaDbServer;
-import io.processhub.support.MySqlServer;
-import io.processhub.support.PostgresServer;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,12 +74,12 @@ class RenamedTypeClusterTest {
 
     @Test
     void h2() {
-        rename(PresetCluster.inMemory(), "H2");
+        rename(H2Databases.url(), "H2");
     }
 
     @Test
     void postgres() {
-        try (PostgresServer server = PostgresServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.postgres()) {
             rename(server.url(), "PostgreSQL");
         }
     }
@@ -88,26 +87,26 @@ class RenamedTypeClusterTest {
     @Tag("long")
     @Test
     void mySql() {
-        try (MySqlServer server = MySqlServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.mySql()) {
             rename(server.url(), "MySQL");
         }
     }
 
     @Test
     void mariaDb() {
-        try (MariaDbServer server = MariaDbServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.mariaDb()) {
             rename(server.url(), "MySQL");
         }
     }
 
     private static void rename(String url, String product) {
-        try (PresetCluster cluster = new PresetCluster(url, "processhub.durability.initialize-schema=always")) {
+        try (TestApplications cluster = TestApplications.withPreset(url, "processhub.durability.initialize-schema=always")) {
             JdbcTemplate jdbc = cluster.jdbc();
-            ProcessHubTemplate first = cluster.start(FirstRelease.class);
+            ProcessHubTemplate first = cluster.startHub(FirstRelease.class);
             store(first, jdbc);
             cluster.context(first).close();
             // The second release has already run once, without the stored data.
-            ProcessHubTemplate early = cluster.start(SecondRelease.class);
+            ProcessHubTemplate early = cluster.startHub(SecondRelease.class);
             assertThat(early.entity(MoneyApi.class, ID).add(0)).isZero();
             CLOCK.advance(Duration.ofMinutes(1));
             cluster.context(early).close();
@@ -117,7 +116,7 @@ class RenamedTypeClusterTest {
                 .findFirst()
                 .orElseThrow());
             jdbc.batchUpdate(RENAME.split(";\n"));
-            verify(cluster.start(SecondRelease.class), jdbc);
+            verify(cluster.startHub(SecondRelease.class), jdbc);
         }
     }
 

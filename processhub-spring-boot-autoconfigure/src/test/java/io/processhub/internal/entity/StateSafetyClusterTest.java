@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.CallOptions;
@@ -12,6 +11,8 @@ import io.processhub.ChildSpec;
 import io.processhub.Hook;
 import io.processhub.HookRegistry;
 import io.processhub.ProcessHubEvent;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -38,11 +39,11 @@ import static org.awaitility.Awaitility.await;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StateSafetyClusterTest {
 
-    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    private final String url = H2Databases.url();
 
     private final JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url, "sa", ""));
 
-    private final ClusterTestKit cluster = ClusterTestKit.of(Tills.class)
+    private final ClusterTestKit cluster = TestApplications.kit(Tills.class)
         .properties("spring.datasource.url=" + this.url, "spring.datasource.username=sa",
                 "processhub.durability.store=jdbc", "processhub.migration.cold-swap.handover=true",
                 "processhub.calls.propagate-authentication=true");
@@ -63,7 +64,7 @@ class StateSafetyClusterTest {
 
     private Tills.Till create(String type) {
         this.type = type;
-        this.id = UUID.randomUUID().toString();
+        this.id = FixedPlacement.id();
         if (!Tills.isEntity(type)) {
             this.cluster.hub().start(ChildSpec.of(this.id, type, null)).join().orThrow();
         }

@@ -15,7 +15,8 @@ import io.processhub.internal.entity.Purses.MoneyApi;
 import io.processhub.internal.entity.Purses.NoteApi;
 import io.processhub.internal.entity.Purses.SecondRelease;
 import io.processhub.internal.hub.LocalHub;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +40,7 @@ class UndefinedTypesClusterTest {
     /** Keeps the clock from reaching the daily repetition of the warning. */
     private static final Duration STEP = Duration.ofMillis(200);
 
-    private final PresetCluster cluster = new PresetCluster(PresetCluster.inMemory(),
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
             "processhub.messages.max-attempts=1");
 
     @AfterEach
@@ -49,7 +50,7 @@ class UndefinedTypesClusterTest {
 
     @Test
     void typeIsReportedOnceUntilItsRowsAreDeleted(CapturedOutput output) {
-        ProcessHubTemplate member = this.cluster.start(SecondRelease.class);
+        ProcessHubTemplate member = this.cluster.startHub(SecondRelease.class);
         member.entity(MoneyApi.class, "a").add(1);
         insert("default", "wallet");
         insert("other", "foreign");
@@ -70,14 +71,14 @@ class UndefinedTypesClusterTest {
     @Test
     @Tag("extended")
     void typesAreReportedOnlyWhileNoMemberHasThem(CapturedOutput output) {
-        ProcessHubTemplate first = this.cluster.start(FirstRelease.class);
+        ProcessHubTemplate first = this.cluster.startHub(FirstRelease.class);
         first.entity(MoneyApi.class, "a").add(1);
         first.entity(NoteApi.class, "a").add(1);
         first.start(ChildSpec.of("m", "meter", null)).join();
         first.client(Amount.class, "m").add(1);
         first.send(HubMessage.toEntity(MailApi.class, "later", (mail) -> mail.add(1)).after(Duration.ofDays(365)));
-        ProcessHubTemplate second = this.cluster.start(SecondRelease.class);
-        ProcessHubTemplate caller = this.cluster.start(SecondRelease.class, "processhub.cluster.call-only=true");
+        ProcessHubTemplate second = this.cluster.startHub(SecondRelease.class);
+        ProcessHubTemplate caller = this.cluster.startHub(SecondRelease.class, "processhub.cluster.call-only=true");
         // The report of this type proves that a search has run during the deployment.
         insert("default", "ancient");
         awaitReported(second, "[ancient]");
@@ -100,7 +101,7 @@ class UndefinedTypesClusterTest {
         assertThat(causes()).hasSize(2);
         assertThat(detail(caller)).isEmpty();
 
-        ProcessHubTemplate returned = this.cluster.start(FirstRelease.class);
+        ProcessHubTemplate returned = this.cluster.startHub(FirstRelease.class);
         await().untilAsserted(() -> assertThat(detail(second)).contains("[ancient]"));
         CLOCK.advance(Duration.ofMinutes(1));
         await().until(() -> causes().isEmpty());

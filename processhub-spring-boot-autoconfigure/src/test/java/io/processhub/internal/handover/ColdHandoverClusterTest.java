@@ -75,7 +75,7 @@ class ColdHandoverClusterTest {
     }
 
     private static ClusterTestKit start(String... properties) {
-        return ClusterTestKit.of(Application.class)
+        return TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none")
             .properties(properties)
             .start(2);

@@ -13,14 +13,14 @@ import io.processhub.ChildSpec;
 import io.processhub.Handover;
 import io.processhub.RestartPolicy;
 import io.processhub.distribution.LoadBalancer;
-import io.processhub.support.MockNetwork;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -31,8 +31,8 @@ class MergedStateClusterTest {
 
     private static final int CHILDREN = 20;
 
-    @RegisterExtension
-    final MockNetwork network = new MockNetwork(2);
+    @AutoClose
+    private final HazelcastMembers network = HazelcastMembers.onMockNetwork(2);
 
     /** The child's state. */
     record Knowledge(Set<String> facts) {

@@ -35,6 +35,7 @@ import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.runtime.HubStartException;
+import io.processhub.support.FixedPlacement;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +56,7 @@ class HazelcastMemberClusterTest {
         int port = FreePorts.first(1);
         HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 10)
             .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port));
-        try (ServerSocket taken = HazelcastMembers.listen(port)) {
+        try (ServerSocket taken = FixedPlacement.listen(port)) {
             assertFailsCleanly(settings, "127.0.0.1, port " + port + ": it is in use");
             assertThat(taken.isBound()).isTrue();
         }
@@ -65,8 +66,8 @@ class HazelcastMemberClusterTest {
     void exhaustedPortRangeIsReportedAndNothingLeaks() throws IOException {
         int port = FreePorts.first(2);
         HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 2);
-        try (ServerSocket first = HazelcastMembers.listen(port);
-                ServerSocket second = HazelcastMembers.listen(port + 1)) {
+        try (ServerSocket first = FixedPlacement.listen(port);
+                ServerSocket second = FixedPlacement.listen(port + 1)) {
             assertFailsCleanly(settings, "127.0.0.1: all ports from " + port + " to " + (port + 1) + " are in use");
             assertThat(first.isBound() && second.isBound()).isTrue();
         }
@@ -171,7 +172,7 @@ class HazelcastMemberClusterTest {
     @Test
     void silentListenerDoesNotBlockStartup() throws IOException {
         int port = FreePorts.first(2);
-        try (ServerSocket silent = HazelcastMembers.listen(port)) {
+        try (ServerSocket silent = FixedPlacement.listen(port)) {
             HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("beside-" + port)
                 .withPorts(port + 1, 1)
                 .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port, "127.0.0.1:" + (port + 1)));

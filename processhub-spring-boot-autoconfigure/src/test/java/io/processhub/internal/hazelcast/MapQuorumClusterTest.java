@@ -25,13 +25,13 @@ import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.support.MockNetwork;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.test.FreePorts;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -49,8 +49,8 @@ class MapQuorumClusterTest {
     private final HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())
         .withPorts(FreePorts.first(3), 3);
 
-    @RegisterExtension
-    final MockNetwork network = new MockNetwork(2);
+    @AutoClose
+    private final HazelcastMembers network = HazelcastMembers.onMockNetwork(2);
 
     private final List<HazelcastInstance> started = new ArrayList<>();
 

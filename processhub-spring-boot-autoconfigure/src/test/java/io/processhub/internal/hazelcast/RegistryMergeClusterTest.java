@@ -14,12 +14,12 @@ import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.support.MockNetwork;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.RecordingClusterListener;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,8 +29,8 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class RegistryMergeClusterTest {
 
-    @RegisterExtension
-    final MockNetwork network = new MockNetwork(2);
+    @AutoClose
+    private final HazelcastMembers network = HazelcastMembers.onMockNetwork(2);
 
     private final HazelcastInstance oldest = this.network.start();
 

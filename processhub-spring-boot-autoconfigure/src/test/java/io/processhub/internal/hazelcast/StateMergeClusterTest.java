@@ -16,11 +16,11 @@ import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateStore.Stamp;
-import io.processhub.support.MockNetwork;
+import io.processhub.support.HazelcastMembers;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -34,8 +34,8 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class StateMergeClusterTest {
 
-    @RegisterExtension
-    final MockNetwork network = new MockNetwork(2);
+    @AutoClose
+    private final HazelcastMembers network = HazelcastMembers.onMockNetwork(2);
 
     private HazelcastInstance start(int quorum) {
         Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT);

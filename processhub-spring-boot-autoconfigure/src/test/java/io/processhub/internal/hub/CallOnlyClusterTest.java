@@ -13,10 +13,11 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Quorum;
 import io.processhub.StoredEntities;
-import io.processhub.support.PresetCluster;
-import io.processhub.support.PresetCluster.CounterApi;
-import io.processhub.support.PresetCluster.Web;
-import io.processhub.support.PresetCluster.Worker;
+import io.processhub.support.Counters.CounterApi;
+import io.processhub.support.Counters.Web;
+import io.processhub.support.Counters.Worker;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -31,17 +32,17 @@ class CallOnlyClusterTest {
     private static final String CALL_ONLY = "processhub.cluster.call-only=true";
 
     @AutoClose
-    private final PresetCluster cluster = new PresetCluster(PresetCluster.inMemory());
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url());
 
     @Test
     void itCallsSendsAndWatchesWhileWorkersComeAndGo() {
-        ProcessHubTemplate web = this.cluster.start(Web.class, CALL_ONLY);
+        ProcessHubTemplate web = this.cluster.startHub(Web.class, CALL_ONLY);
         CounterApi entity = web.entity(CounterApi.class, "a");
         StoredEntities<Integer> entities = web.entities(CounterApi.class, Integer.class);
         assertRetryable(() -> entity.add(1));
         assertRetryable(() -> web.send(CounterApi.class, "a", (counter) -> counter.add(1)));
 
-        ProcessHubTemplate worker = this.cluster.start(Worker.class);
+        ProcessHubTemplate worker = this.cluster.startHub(Worker.class);
         worker.startAll(List.of(ChildSpec.of("m", "meter", null), ChildSpec.of("brief", "meter", null)))
             .join()
             .orThrow();
@@ -68,7 +69,7 @@ class CallOnlyClusterTest {
         web.send(CounterApi.class, "a", (counter) -> counter.add(1));
         assertThat(entities.find("a")).contains(2);
 
-        this.cluster.start(Worker.class);
+        this.cluster.startHub(Worker.class);
         await().until(() -> seen.contains(3));
         assertThat(web.client(CounterApi.class, "m").add(100)).isEqualTo(300);
         assertThat(entity.add(1)).isEqualTo(4);

@@ -27,10 +27,11 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.hazelcast.MemberCustomizer;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
-import io.processhub.support.PresetCluster;
-import io.processhub.support.PresetCluster.CounterApi;
-import io.processhub.support.PresetCluster.Web;
-import io.processhub.support.PresetCluster.Worker;
+import io.processhub.support.Counters.CounterApi;
+import io.processhub.support.Counters.Web;
+import io.processhub.support.Counters.Worker;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.FreePorts;
 import io.processhub.test.TestMember;
@@ -90,8 +91,8 @@ class MemberPhasesClusterTest {
     private void check(List<String> row) {
         held = new CompletableFuture<>();
         released = new CompletableFuture<>();
-        try (PresetCluster cluster = new PresetCluster(PresetCluster.inMemory());
-                ClusterTestKit kit = ClusterTestKit.of(Worker.class)) {
+        try (TestApplications cluster = TestApplications.withPreset(H2Databases.url());
+                ClusterTestKit kit = TestApplications.kit(Worker.class)) {
             try {
                 check(enter(row.getFirst(), cluster, kit), row.subList(1, row.size()));
             }
@@ -101,31 +102,31 @@ class MemberPhasesClusterTest {
         }
     }
 
-    private static Stage enter(String phase, PresetCluster cluster, ClusterTestKit kit) {
+    private static Stage enter(String phase, TestApplications cluster, ClusterTestKit kit) {
         if (phase.equals("Without a quorum")) {
             return loseQuorum(kit);
         }
-        ProcessHubTemplate worker = fill(cluster.start(Worker.class));
+        ProcessHubTemplate worker = fill(cluster.startHub(Worker.class));
         Runnable release = () -> released.complete(true);
         return switch (phase) {
             case "Starting" -> {
-                Thread starting = Thread.ofPlatform().start(() -> cluster.start(HeldAtStartup.class));
+                Thread starting = Thread.ofPlatform().start(() -> cluster.startHub(HeldAtStartup.class));
                 yield new Stage(held.join(), worker, () -> {
                     release.run();
                     await().until(() -> !starting.isAlive());
                 });
             }
-            case "Running" -> new Stage(cluster.start(Worker.class), worker, release);
+            case "Running" -> new Stage(cluster.startHub(Worker.class), worker, release);
             case "Draining at shutdown" -> {
-                Thread.ofPlatform().start(cluster.context(cluster.start(HeldAtShutdown.class))::close);
+                Thread.ofPlatform().start(cluster.context(cluster.startHub(HeldAtShutdown.class))::close);
                 yield new Stage(held.join(), worker, release);
             }
-            case "Drained" -> after(cluster.start(Worker.class), ProcessHubTemplate::drain, worker);
-            case "After `stopHub()`" -> after(cluster.start(Worker.class), ProcessHubTemplate::stopHub, worker);
-            case "Call-only" -> new Stage(cluster.start(Web.class, CALL_ONLY), worker, release);
+            case "Drained" -> after(cluster.startHub(Worker.class), ProcessHubTemplate::drain, worker);
+            case "After `stopHub()`" -> after(cluster.startHub(Worker.class), ProcessHubTemplate::stopHub, worker);
+            case "Call-only" -> new Stage(cluster.startHub(Web.class, CALL_ONLY), worker, release);
             case "Call-only, before its first worker" -> {
                 cluster.context(worker).close();
-                yield new Stage(cluster.start(Web.class, CALL_ONLY), null, () -> cluster.start(Worker.class));
+                yield new Stage(cluster.startHub(Web.class, CALL_ONLY), null, () -> cluster.startHub(Worker.class));
             }
             default -> throw new IllegalArgumentException(phase);
         };
@@ -139,7 +140,7 @@ class MemberPhasesClusterTest {
     }
 
     private static Stage loseQuorum(ClusterTestKit kit) {
-        kit.properties("test.database=" + PresetCluster.inMemory(), "processhub.durability.store=jdbc",
+        kit.properties("test.database=" + H2Databases.url(), "processhub.durability.store=jdbc",
                 "processhub.partition-tolerance.strategy=majority-quorum", "spring.main.web-application-type=none")
             .start(3);
         fill(kit.hub());
@@ -230,10 +231,10 @@ class MemberPhasesClusterTest {
 
     @Test
     void aWatchOnACallOnlyMemberWaitsWhileTheOnlyWorkerIsReplaced() {
-        try (PresetCluster cluster = new PresetCluster(PresetCluster.inMemory(),
+        try (TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
                 "processhub.partition-tolerance.database.lone-outage=3s")) {
-            ProcessHubTemplate web = cluster.start(Web.class, CALL_ONLY);
-            ProcessHubTemplate worker = fill(cluster.start(Worker.class));
+            ProcessHubTemplate web = cluster.startHub(Web.class, CALL_ONLY);
+            ProcessHubTemplate worker = fill(cluster.startHub(Worker.class));
             Queue<Optional<Integer>> seen = new ConcurrentLinkedQueue<>();
             web.watch("early", Integer.class, seen::add);
             await().until(() -> seen.contains(Optional.of(100)));
@@ -247,7 +248,7 @@ class MemberPhasesClusterTest {
                 cluster.jdbc().execute("alter table PROCESSHUB_CHILD rename to UNREADABLE");
                 released.complete(true);
             });
-            ProcessHubTemplate successor = cluster.start(HeldAtStartup.class);
+            ProcessHubTemplate successor = cluster.startHub(HeldAtStartup.class);
             await().until(() -> successor.quorum().held());
             await().during(Duration.ofSeconds(2)).until(() -> !seen.contains(Optional.empty()));
             cluster.jdbc().execute("alter table UNREADABLE rename to PROCESSHUB_CHILD");
@@ -261,9 +262,9 @@ class MemberPhasesClusterTest {
 
     @Test
     void aWorkerStartsAlthoughTheOnlyOtherWorkerDiesWhileItJoins() {
-        try (PresetCluster cluster = new PresetCluster(PresetCluster.inMemory(),
+        try (TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
                 "processhub.partition-tolerance.database.lone-outage=3s")) {
-            ProcessHubTemplate web = cluster.start(Web.class, CALL_ONLY);
+            ProcessHubTemplate web = cluster.startHub(Web.class, CALL_ONLY);
             HazelcastInstance master = cluster.context(web).getBean(HazelcastInstance.class);
             int port = FreePorts.first(2);
             ProcessHubTemplate dying = fill(startUnconnected(cluster, port, port + 1));
@@ -278,8 +279,8 @@ class MemberPhasesClusterTest {
         }
     }
 
-    private static ProcessHubTemplate startUnconnected(PresetCluster cluster, int port, int unreachable) {
-        return cluster.start(Unconnected.class, "processhub.cluster.port=" + port, "test.unreachable=" + unreachable);
+    private static ProcessHubTemplate startUnconnected(TestApplications cluster, int port, int unreachable) {
+        return cluster.startHub(Unconnected.class, "processhub.cluster.port=" + port, "test.unreachable=" + unreachable);
     }
 
     private static void hold(ProcessHubTemplate hub) {

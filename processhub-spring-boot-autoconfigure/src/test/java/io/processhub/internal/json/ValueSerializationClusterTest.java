@@ -4,7 +4,6 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +17,9 @@ import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.H2Databases;
 import io.processhub.support.Money;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ class ValueSerializationClusterTest {
 
     @Test
     void argumentsMessagesAndStateSurviveCallsRestartMoveTakeoverAndOutage() throws Exception {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none", "processhub.durability.store=jdbc",
                     "processhub.durability.checkpoint-delay=0s", "processhub.migration.strategy=hot-swap",
                     "processhub.migration.hot-swap.handover=true", "processhub.children[0].id=of-yaml",
@@ -190,7 +191,7 @@ class ValueSerializationClusterTest {
     static class Application {
 
         private static final DataSource database = new DriverManagerDataSource(
-                "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+                H2Databases.url());
 
         @Bean
         DataSource database() {

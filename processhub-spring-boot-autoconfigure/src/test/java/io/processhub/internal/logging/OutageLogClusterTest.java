@@ -14,7 +14,8 @@ import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.SentMessage;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +44,8 @@ class OutageLogClusterTest {
 
     @Test
     void eachTypeAndCauseIsLoggedOnceWithACount(CapturedOutput output) {
-        try (ClusterTestKit kit = ClusterTestKit.of(Application.class)
-            .properties("spring.datasource.url=" + PresetCluster.inMemory(), "processhub.durability.store=jdbc",
+        try (ClusterTestKit kit = TestApplications.kit(Application.class)
+            .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
                     "processhub.durability.initialize-schema=always", "processhub.messages.max-attempts=1",
                     "processhub.calls.blocked-after=1s")
             .start(1)) {

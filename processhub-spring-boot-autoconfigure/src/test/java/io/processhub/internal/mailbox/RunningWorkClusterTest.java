@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -30,8 +29,11 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
+import io.processhub.support.Counters;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.H2Databases;
 import io.processhub.support.LongRun;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +65,7 @@ class RunningWorkClusterTest {
     /** Whether sections, alarms and schedules begin further work. */
     private static volatile boolean repeating;
 
-    private final PresetCluster cluster = new PresetCluster(PresetCluster.inMemory(),
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
             "processhub.calls.blocked-after=5m");
 
     @BeforeEach
@@ -93,7 +95,7 @@ class RunningWorkClusterTest {
     }
 
     private static String unique(String kind) {
-        return kind + " " + UUID.randomUUID();
+        return kind + " " + FixedPlacement.id();
     }
 
     private CompletableFuture<?> shutDown(ProcessHubTemplate member) {
@@ -108,8 +110,8 @@ class RunningWorkClusterTest {
     @Tag("extended")
     void aRollingDeploymentRepeatsAndCutsNothing() {
         List<ProcessHubTemplate> members = new ArrayList<>(
-                List.of(this.cluster.start(Scheduling.class), this.cluster.start(Scheduling.class)));
-        ProcessHubTemplate web = this.cluster.start(PresetCluster.Web.class, "processhub.cluster.call-only=true");
+                List.of(this.cluster.startHub(Scheduling.class), this.cluster.startHub(Scheduling.class)));
+        ProcessHubTemplate web = this.cluster.startHub(Counters.Web.class, "processhub.cluster.call-only=true");
         members.getFirst()
             .startAll(IntStream.range(0, 4).mapToObj((i) -> ChildSpec.of("e" + i, "exporter", null)).toList())
             .join()
@@ -129,7 +131,7 @@ class RunningWorkClusterTest {
         await().until(() -> begun.stream().map((name) -> name.split(" ", -1)[0]).distinct().count() == 6);
 
         for (ProcessHubTemplate old : List.copyOf(members)) {
-            members.add(this.cluster.start(Scheduling.class));
+            members.add(this.cluster.startHub(Scheduling.class));
             shutDown(old).join();
         }
         repeating = false;
@@ -151,7 +153,7 @@ class RunningWorkClusterTest {
     @Test
     @Tag("extended")
     void aScheduledRunOutlastsItsGracePeriodAtShutdown() {
-        ProcessHubTemplate member = this.cluster.start(Scheduling.class, "run.time=" + LongRun.size(17, 40) + "s");
+        ProcessHubTemplate member = this.cluster.startHub(Scheduling.class, "run.time=" + LongRun.size(17, 40) + "s");
         await().until(() -> !begun.isEmpty());
 
         shutDown(member).join();
@@ -161,7 +163,7 @@ class RunningWorkClusterTest {
 
     @Test
     void aJoinWaitsForSectionsWhileCallsAreServed() {
-        ProcessHubTemplate first = this.cluster.start(Jobs.class, "run.time=1h");
+        ProcessHubTemplate first = this.cluster.startHub(Jobs.class, "run.time=1h");
         List<String> ids = IntStream.range(0, 40).mapToObj((i) -> "e" + i).toList();
         first.startAll(ids.stream().map((id) -> ChildSpec.of(id, "exporter", null)).toList()).join().orThrow();
         await().until(() -> begun.size() == ids.size());
@@ -172,7 +174,7 @@ class RunningWorkClusterTest {
             }
         }));
 
-        ProcessHubTemplate second = this.cluster.start(Jobs.class, "run.time=1h");
+        ProcessHubTemplate second = this.cluster.startHub(Jobs.class, "run.time=1h");
         await().until(() -> !deferred.isEmpty());
         String waiting = deferred.element().value();
         assertThat(second.client(Named.class, waiting).member()).isEqualTo(first.localMember().id().value());
@@ -188,11 +190,11 @@ class RunningWorkClusterTest {
     @Tag("extended")
     void aRebalanceInterruptsWorkAfterTheMaximumDeferTime() {
         String[] properties = { "run.time=1h", "processhub.migration.hot-swap.max-defer-time=1s" };
-        ProcessHubTemplate first = this.cluster.start(Jobs.class, properties);
+        ProcessHubTemplate first = this.cluster.startHub(Jobs.class, properties);
         first.start(ChildSpec.of("e", "exporter", null).shutdown(Duration.ofMillis(100))).join().orThrow();
         await().until(() -> !begun.isEmpty());
         first.pauseMoves();
-        ProcessHubTemplate second = this.cluster.start(Jobs.class, properties);
+        ProcessHubTemplate second = this.cluster.startHub(Jobs.class, properties);
         await().until(() -> first.members().stream().filter(Member::isUp).count() == 2);
 
         first.move("e", second.localMember().id()).join();
@@ -203,13 +205,13 @@ class RunningWorkClusterTest {
 
     @Test
     void aShutdownMovesIdleChildrenAtOnceAndInterruptsWorkWithinItsTimeout() {
-        ProcessHubTemplate leaving = this.cluster.start(Jobs.class, "processhub.shutdown-timeout=5s");
+        ProcessHubTemplate leaving = this.cluster.startHub(Jobs.class, "processhub.shutdown-timeout=5s");
         leaving.start(ChildSpec.of("idle", "meter", null)).join();
         JobApi job = leaving.entity(JobApi.class, "hanging", PATIENT);
         CompletableFuture<?> hanging = repeat(() -> job.run("call", Duration.ofHours(1)));
         await().until(() -> begun.contains("call"));
         leaving.pauseMoves();
-        ProcessHubTemplate staying = this.cluster.start(Jobs.class);
+        ProcessHubTemplate staying = this.cluster.startHub(Jobs.class);
 
         CompletableFuture<?> shutdown = shutDown(leaving);
         await().until(() -> holder(staying, "idle").equals(staying.localMember().id()));
@@ -228,20 +230,20 @@ class RunningWorkClusterTest {
     @Tag("extended")
     void theInterruptOfAShutdownCountsNoAttempt() {
         String[] properties = { "processhub.shutdown-timeout=2s", "processhub.messages.max-attempts=1" };
-        ProcessHubTemplate leaving = this.cluster.start(Jobs.class, properties);
+        ProcessHubTemplate leaving = this.cluster.startHub(Jobs.class, properties);
         leaving.send(JobApi.class, "slow", (job) -> job.run("message", Duration.ofHours(1)));
         await().until(() -> begun.contains("message"));
 
         shutDown(leaving).join();
         released.complete(true);
-        this.cluster.start(Jobs.class, properties);
+        this.cluster.startHub(Jobs.class, properties);
 
         await().until(() -> finished.contains("message"));
     }
 
     @Test
     void anEntityIsNotPassivatedBeforeItsFutureCompletes() {
-        ProcessHubTemplate hub = this.cluster.start(Jobs.class);
+        ProcessHubTemplate hub = this.cluster.startHub(Jobs.class);
         CompletableFuture<?> reply = hub
             .entity(BriefApi.class, "busy", CallOptions.defaults().withTimeout(Duration.ofMillis(700)))
             .begin("future", Duration.ofHours(1));
@@ -379,7 +381,7 @@ class RunningWorkClusterTest {
     }
 
     @Import({ Job.class, Brief.class, Exporter.class })
-    static class Jobs extends PresetCluster.Worker {
+    static class Jobs extends Counters.Worker {
 
     }
 

@@ -11,7 +11,9 @@ import io.processhub.ChildStartException;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubOperations;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.Counters;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Import;
@@ -27,8 +29,8 @@ class JobControlClusterTest {
 
     @Test
     void aRepeatedStartOrStopChangesNothing() {
-        try (PresetCluster cluster = new PresetCluster(PresetCluster.inMemory())) {
-            ProcessHubTemplate hub = cluster.start(Application.class);
+        try (TestApplications cluster = TestApplications.withPreset(H2Databases.url())) {
+            ProcessHubTemplate hub = cluster.startHub(Application.class);
 
             hub.send(Export.class, "7", Export::begin);
             hub.send(Export.class, "7", Export::begin);
@@ -86,7 +88,7 @@ class JobControlClusterTest {
     }
 
     @Import({ ExportEntity.class, ExportJob.class })
-    static class Application extends PresetCluster.Worker {
+    static class Application extends Counters.Worker {
 
     }
 

@@ -33,8 +33,10 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.metrics.HubMeters;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.support.Counters;
+import io.processhub.support.H2Databases;
 import io.processhub.support.LongRun;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -65,7 +67,7 @@ class MessageLimitsClusterTest {
 
     private final Partner partner = new Partner();
 
-    private final PresetCluster cluster = new PresetCluster(PresetCluster.inMemory(), "partner=" + this.partner.url());
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url(), "partner=" + this.partner.url());
 
     @BeforeEach
     void reset() {
@@ -97,14 +99,14 @@ class MessageLimitsClusterTest {
     @Test
     @Tag("extended")
     void thePartnerRejectsNothingThroughAJoinAndALeave() {
-        ProcessHubTemplate first = this.cluster.start(Billing.class, LIMITS);
-        ProcessHubTemplate second = this.cluster.start(Billing.class, LIMITS);
-        this.cluster.start(Billing.class, LIMITS);
+        ProcessHubTemplate first = this.cluster.startHub(Billing.class, LIMITS);
+        ProcessHubTemplate second = this.cluster.startHub(Billing.class, LIMITS);
+        this.cluster.startHub(Billing.class, LIMITS);
         long begin = System.nanoTime();
         send(second, MESSAGES);
 
         awaitAccepted(MESSAGES / 5);
-        this.cluster.start(Billing.class, LIMITS);
+        this.cluster.startHub(Billing.class, LIMITS);
         awaitAccepted(MESSAGES / 2);
         this.cluster.context(first).close();
         awaitAccepted(MESSAGES);
@@ -116,9 +118,9 @@ class MessageLimitsClusterTest {
     @Test
     @Tag("extended")
     void oneMemberWithAllReceiversUsesTheWholeLimitAndAnotherContinuesAfterItsCrash() {
-        ProcessHubTemplate busy = this.cluster.start(Billing.class, LIMITS);
-        List<ProcessHubTemplate> idle = List.of(this.cluster.start(Billing.class, LIMITS),
-                this.cluster.start(Billing.class, LIMITS));
+        ProcessHubTemplate busy = this.cluster.startHub(Billing.class, LIMITS);
+        List<ProcessHubTemplate> idle = List.of(this.cluster.startHub(Billing.class, LIMITS),
+                this.cluster.startHub(Billing.class, LIMITS));
         idle.forEach(ProcessHubTemplate::cordon);
         await().until(() -> busy.members().stream().filter(Member::isUp).count() == 1);
         this.partner.millis = 300;
@@ -138,8 +140,8 @@ class MessageLimitsClusterTest {
     @Test
     void waitingBehindALimitOfOneCountsNoAttemptAndIsVisible() {
         String[] one = { RECEIVERS + "invoice.max-concurrent=1", RECEIVERS + "invoice.max-attempts=1" };
-        ProcessHubTemplate hub = this.cluster.start(Billing.class, one);
-        this.cluster.start(Billing.class, one);
+        ProcessHubTemplate hub = this.cluster.startHub(Billing.class, one);
+        this.cluster.startHub(Billing.class, one);
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         new HubMeters("default", this.cluster.context(hub).getBean(LocalHub.class), List.of()).bindTo(meters);
         IntStream.range(0, 30).forEach((i) -> hub.send(InvoiceApi.class, "i" + i, InvoiceApi::hold));
@@ -158,7 +160,7 @@ class MessageLimitsClusterTest {
 
     @Test
     void aReceiverThatHangsInACallKeepsNoPermit() {
-        ProcessHubTemplate hub = this.cluster.start(Billing.class, RECEIVERS + "invoice.max-concurrent=1");
+        ProcessHubTemplate hub = this.cluster.startHub(Billing.class, RECEIVERS + "invoice.max-concurrent=1");
         Thread.ofVirtual()
             .start(hub.entity(InvoiceApi.class, "stuck",
                     CallOptions.defaults().withTimeout(Duration.ofHours(1)))::hold);
@@ -174,7 +176,7 @@ class MessageLimitsClusterTest {
 
     @Test
     void attemptsAndBackoffApplyPerType() {
-        ProcessHubTemplate hub = this.cluster.start(Billing.class, RECEIVERS + "invoice.max-attempts=2",
+        ProcessHubTemplate hub = this.cluster.startHub(Billing.class, RECEIVERS + "invoice.max-attempts=2",
                 RECEIVERS + "invoice.initial-backoff=100ms", RECEIVERS + "refund.initial-backoff=1h");
         long begin = System.currentTimeMillis();
 
@@ -200,7 +202,7 @@ class MessageLimitsClusterTest {
     void invalidSettingsFailTheStartup(String settings, String message) {
         String[] properties = Stream.of(settings.split(" ", -1)).map(RECEIVERS::concat).toArray(String[]::new);
 
-        assertThatThrownBy(() -> this.cluster.start(Billing.class, properties)).hasStackTraceContaining(message);
+        assertThatThrownBy(() -> this.cluster.startHub(Billing.class, properties)).hasStackTraceContaining(message);
     }
 
     /** Allows 10 requests at once, and 20 within any second. */
@@ -333,7 +335,7 @@ class MessageLimitsClusterTest {
     }
 
     @Import({ Invoice.class, Refund.class })
-    static class Billing extends PresetCluster.Worker {
+    static class Billing extends Counters.Worker {
 
     }
 

@@ -7,8 +7,9 @@ import java.util.List;
 
 import io.processhub.CallOptions;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.internal.transaction.AccountCluster;
-import io.processhub.support.PostgresServer;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,7 @@ class ReleasedMessagesClusterTest {
 
     @Test
     void statesKeysMessagesAndDeadLettersAreRead() {
-        String url = AccountCluster.h2();
+        String url = H2Databases.url();
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url, "sa", ""));
         jdbc.execute("runscript from 'classpath:/released/durable-h2-c429e318.sql'");
         assertIntact(url, jdbc, "2026-12-29T11:00:00Z");
@@ -37,8 +38,8 @@ class ReleasedMessagesClusterTest {
     @Tag("extended")
     @Test
     void aBackupOfARunningMemberWithThePresetIsRead() throws IOException {
-        try (PostgresServer server = PostgresServer.startOrSkip()) {
-            JdbcTemplate jdbc = new JdbcTemplate(server.database());
+        try (TestDatabase server = TestDatabase.postgres()) {
+            JdbcTemplate jdbc = server.jdbc();
             jdbc.execute(new ClassPathResource("released/durable-postgresql-c212cecf.sql")
                 .getContentAsString(StandardCharsets.UTF_8));
             assertIntact(server.url(), jdbc, "2026-12-30T11:00:00Z", "processhub.preset=database");
@@ -46,7 +47,7 @@ class ReleasedMessagesClusterTest {
     }
 
     private static void assertIntact(String url, JdbcTemplate jdbc, String now, String... properties) {
-        try (ClusterTestKit kit = ClusterTestKit.of(StoredStates.class)
+        try (ClusterTestKit kit = TestApplications.kit(StoredStates.class)
             .clock(new TestClock(Instant.parse(now)))
             .properties("spring.datasource.url=" + url, "processhub.hub-id=stored", "processhub.durability.store=jdbc")
             .properties(properties)

@@ -11,7 +11,6 @@ import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -26,7 +25,9 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.IncomingArguments;
-import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -47,12 +48,12 @@ import static org.awaitility.Awaitility.await;
 class ValueLossClusterTest {
 
     @AutoClose
-    private static final ClusterTestKit kit = ClusterTestKit.of(Application.class)
-        .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
+    private static final ClusterTestKit kit = TestApplications.kit(Application.class)
+        .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
                 "processhub.messages.max-attempts=1")
         .start(1);
 
-    private final String id = UUID.randomUUID().toString();
+    private final String id = FixedPlacement.id();
 
     private final ProcessHubTemplate hub = kit.hub();
 

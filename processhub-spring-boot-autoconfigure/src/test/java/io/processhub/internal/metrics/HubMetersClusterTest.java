@@ -22,7 +22,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.support.PrometheusScrape;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +52,7 @@ class HubMetersClusterTest {
     private final List<WebMember> members = new ArrayList<>();
 
     private void start(String... properties) {
-        TestCluster cluster = new TestCluster();
+        TestApplications cluster = new TestApplications();
         for (int i = 0; i < 3; i++) {
             this.members.add(WebMember.startCuttable(cluster, properties));
         }

@@ -13,6 +13,7 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterAll;
@@ -45,7 +46,7 @@ class CpuBoundChildrenClusterTest {
 
     @BeforeAll
     static void startCpuBoundChildren() {
-        cluster = ClusterTestKit.of(Application.class).start(2);
+        cluster = TestApplications.kit(Application.class).start(2);
         List<ChildSpec> specs = new ArrayList<>();
         for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 2; i++) {
             specs.add(ChildSpec.of("hog" + i, Hog.class));

@@ -1,13 +1,13 @@
 package io.processhub.internal.quorum;
 
 import java.time.Duration;
-import java.util.UUID;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.coordination.HubSettings;
 import io.processhub.partition.DatabaseArbiter;
+import io.processhub.support.H2Databases;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class DatabaseArbitrationClusterTest {
     /** Create a pool with a single connection, so that a test can exhaust it. */
     private static HikariDataSource exhausted() {
         HikariDataSource pool = new HikariDataSource();
-        pool.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        pool.setJdbcUrl(H2Databases.url());
         pool.setUsername("sa");
         pool.setMaximumPoolSize(1);
         return pool;

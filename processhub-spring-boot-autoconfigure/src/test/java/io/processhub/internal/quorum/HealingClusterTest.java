@@ -12,15 +12,15 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.NoQuorumException;
 import io.processhub.partition.StaticQuorum;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.LongRun;
-import io.processhub.support.MockNetwork;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -32,8 +32,8 @@ class HealingClusterTest {
 
     private static final int CHILDREN = LongRun.size(100, 300);
 
-    @RegisterExtension
-    final MockNetwork network = new MockNetwork(3);
+    @AutoClose
+    private final HazelcastMembers network = HazelcastMembers.onMockNetwork(3);
 
     @Tag("long")
     @Test

@@ -18,6 +18,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class LostQuorumClusterTest {
 
     @Test
     void aWaitingCallAndANewCallKeepTheirExceptionsAndAreBothRecognized() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none",
                     "processhub.partition-tolerance.strategy=majority-quorum",
                     "processhub.partition-tolerance.majority-quorum.initial-cluster-size=2",

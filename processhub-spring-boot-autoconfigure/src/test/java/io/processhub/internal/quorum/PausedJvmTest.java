@@ -12,8 +12,8 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
 import io.processhub.support.ClientWorkload;
+import io.processhub.support.FixedPlacement;
 import io.processhub.support.LongRun;
-import io.processhub.support.TestHubs;
 import io.processhub.support.TestJvm;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +43,7 @@ class PausedJvmTest {
 
     @Test
     void allChildrenRespondAfterEachDoublePause(@TempDir Path directory) throws Exception {
-        int port = FreePorts.first(TestHubs.PORTS);
+        int port = FreePorts.first(FixedPlacement.PORTS);
         try (ChaosHubs hubs = hubs(port); ScheduledExecutorService clock = Executors.newScheduledThreadPool(1)) {
             ProcessHubTemplate caller = hubs.join().template;
             hubs.join();

@@ -12,14 +12,14 @@ import io.processhub.StartOptions;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.LongRun;
-import io.processhub.support.MockNetwork;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -34,8 +34,8 @@ class ScalingClusterTest {
 
     private static final int CHILDREN = LongRun.size(200, 1000);
 
-    @RegisterExtension
-    final MockNetwork network = new MockNetwork(12);
+    @AutoClose
+    private final HazelcastMembers network = HazelcastMembers.onMockNetwork(12);
 
     @Test
     void underDivergenceScalingToTwelveAndBackNeverReportsPartition() throws Exception {

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
@@ -33,7 +32,9 @@ import io.processhub.State;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
-import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
 import io.processhub.test.TestMember;
@@ -197,7 +198,7 @@ class EntityLifeClusterTest {
 
         private final TestClock clock = new TestClock();
 
-        private final ClusterTestKit cluster = ClusterTestKit.of(Application.class).clock(this.clock);
+        private final ClusterTestKit cluster = TestApplications.kit(Application.class).clock(this.clock);
 
         private final Map<Activity, String> ids = new EnumMap<>(Activity.class);
 
@@ -205,7 +206,7 @@ class EntityLifeClusterTest {
 
         private final List<CompletableFuture<?>> pending = new ArrayList<>();
 
-        private final String prefix = UUID.randomUUID() + "-";
+        private final String prefix = FixedPlacement.id() + "-";
 
         private int created;
 
@@ -219,7 +220,7 @@ class EntityLifeClusterTest {
 
         ClusterTestKit configure() {
             return this.cluster
-                .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
+                .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
                         "spring.main.web-application-type=none", "processhub.max-active-entities=100")
                 .properties((this.disturbance == Disturbance.LOST_QUORUM)
                         ? new String[] { "processhub.partition-tolerance.strategy=static-quorum",

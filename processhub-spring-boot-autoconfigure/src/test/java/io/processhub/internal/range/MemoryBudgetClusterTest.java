@@ -11,7 +11,8 @@ import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.hub.LocalHub;
-import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -26,8 +27,8 @@ class MemoryBudgetClusterTest {
     private static final int SIZE = 100_000;
 
     @AutoClose
-    private final ClusterTestKit cluster = ClusterTestKit.of(Notes.class)
-        .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
+    private final ClusterTestKit cluster = TestApplications.kit(Notes.class)
+        .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
                 "processhub.max-state-memory=2MB")
         .start(1);
 

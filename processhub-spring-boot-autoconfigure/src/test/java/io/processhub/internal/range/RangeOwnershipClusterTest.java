@@ -25,7 +25,8 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.StateStore;
-import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterAll;
@@ -47,8 +48,8 @@ import static org.awaitility.Awaitility.await;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RangeOwnershipClusterTest {
 
-    private final ClusterTestKit cluster = ClusterTestKit.of(Notes.class)
-        .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc");
+    private final ClusterTestKit cluster = TestApplications.kit(Notes.class)
+        .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc");
 
     private final Queue<ProcessHubEvent> events = new ConcurrentLinkedQueue<>();
 
@@ -224,8 +225,8 @@ class RangeOwnershipClusterTest {
 
     @Test
     void entitiesAreConvertedWhenTheDistributionStrategyChanges() {
-        try (ClusterTestKit changing = ClusterTestKit.of(Notes.class)
-            .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc")
+        try (ClusterTestKit changing = TestApplications.kit(Notes.class)
+            .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc")
             .start(1)) {
             List<String> ids = new ArrayList<>(ids("converted"));
             List<String> deleted = new ArrayList<>();

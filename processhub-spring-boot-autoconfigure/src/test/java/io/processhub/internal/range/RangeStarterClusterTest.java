@@ -6,9 +6,10 @@ import java.util.stream.IntStream;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
-import io.processhub.internal.transaction.AccountCluster;
-import io.processhub.test.TestMember;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,8 +21,8 @@ class RangeStarterClusterTest {
 
     @Test
     void allRangesOfATypeWithManyIdsRunEvenAfterACordon() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Notes.class)
-            .properties("spring.datasource.url=" + AccountCluster.h2(), "processhub.durability.store=jdbc",
+        try (ClusterTestKit cluster = TestApplications.kit(Notes.class)
+            .properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
                     "processhub.partition-tolerance.strategy=database")
             .start(2)) {
             TestMember first = cluster.members().getFirst();

@@ -2,7 +2,6 @@ package io.processhub.internal.schedule;
 
 import java.time.Clock;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
@@ -15,6 +14,7 @@ import io.processhub.ScheduledRun;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
 import io.processhub.internal.schedule.ScheduleState.Run;
+import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -48,7 +48,7 @@ class ScheduleClusterTest {
     private static Jobs jobs = new Jobs(START);
 
     @AutoClose
-    private final ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+    private final ClusterTestKit cluster = TestApplications.kit(Application.class)
         .properties("spring.main.web-application-type=none");
 
     @BeforeEach
@@ -275,7 +275,7 @@ class ScheduleClusterTest {
             utf8tostring(content) not like '%startedAt%' | false
             """)
     void runThatCouldNotBeStoredHappensAfterTheOutage(String accepted, boolean memberCrashes) {
-        String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        String url = H2Databases.url();
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url));
         this.cluster
             .properties(EVERY_MINUTE, "test.database=" + url, "processhub.durability.store=jdbc",
@@ -303,7 +303,7 @@ class ScheduleClusterTest {
     @Tag("extended")
     @Test
     void outageNeitherRestartsAScheduleNorStartsARunThatIsTooLate() {
-        String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        String url = H2Databases.url();
         JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url));
         TestMember member = this.cluster.join("policies=0 * * * * *", "test.database=" + url,
                 "processhub.durability.store=jdbc", "processhub.save-timeout=1s");

@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.processhub.Hub;
 import io.processhub.HubScheduled;
 import io.processhub.ScheduledRun;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -29,7 +29,7 @@ class ScheduleEndpointClusterTest {
 
     @Test
     void operatorsSeeAndTriggerAScheduleOnAnyMember() {
-        TestCluster cluster = new TestCluster();
+        TestApplications cluster = new TestApplications();
         String writable = "management.endpoint.processhub.access=unrestricted";
         try (WebMember first = WebMember.startWith(Reports.class, cluster, writable);
                 WebMember second = WebMember.startWith(Reports.class, cluster, writable)) {

@@ -8,9 +8,10 @@ import io.processhub.HubScheduled;
 import io.processhub.HubScheduled.Missed;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.ScheduledRun;
+import io.processhub.support.Counters;
 import io.processhub.support.DatabaseEndpoint;
-import io.processhub.support.PostgresServer;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,14 +32,14 @@ class ScheduleOutageClusterTest {
 
     @Test
     void theRunHappensAlthoughItsMemberShutsDownDuringTheOutage(CapturedOutput output) throws IOException {
-        try (PostgresServer server = PostgresServer.startOrSkip();
+        try (TestDatabase server = TestDatabase.postgres();
                 DatabaseEndpoint network = new DatabaseEndpoint(server.url());
-                PresetCluster cluster = new PresetCluster(network.url(),
+                TestApplications cluster = TestApplications.withPreset(network.url(),
                         "processhub.durability.initialize-schema=always", "processhub.save-timeout=1s")) {
-            ProcessHubTemplate first = cluster.start(Application.class);
+            ProcessHubTemplate first = cluster.startHub(Application.class);
             Jobs.awaitNext(first, "job", "12:00:02");
             first.pauseMoves();
-            ProcessHubTemplate second = cluster.start(Application.class);
+            ProcessHubTemplate second = cluster.startHub(Application.class);
             await().until(() -> second.quorum().visible() == 2);
 
             network.pauseAt("startedAt");
@@ -55,7 +56,7 @@ class ScheduleOutageClusterTest {
         }
     }
 
-    static class Application extends PresetCluster.Worker {
+    static class Application extends Counters.Worker {
 
         @Bean
         Clock clock() {

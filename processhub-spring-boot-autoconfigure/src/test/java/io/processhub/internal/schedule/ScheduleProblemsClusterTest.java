@@ -7,7 +7,7 @@ import java.util.concurrent.Semaphore;
 import io.processhub.HubScheduled;
 import io.processhub.HubScheduled.Missed;
 import io.processhub.ScheduledRun;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,7 +37,7 @@ class ScheduleProblemsClusterTest {
     @BeforeEach
     void start() {
         jobs = new Jobs("2027-01-10T12:00:30Z");
-        this.member = WebMember.startWith(Application.class, new TestCluster(), "processhub.calls.blocked-after=100ms",
+        this.member = WebMember.startWith(Application.class, new TestApplications(), "processhub.calls.blocked-after=100ms",
                 "processhub.shutdown-timeout=5s");
         Jobs.awaitNext(this.member.hub(), "job", "12:01");
     }

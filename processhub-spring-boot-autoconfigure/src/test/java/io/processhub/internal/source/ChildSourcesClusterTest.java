@@ -19,6 +19,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthAutoConfiguration;
 import io.processhub.actuate.HubHealthIndicator;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -143,7 +144,7 @@ class ChildSourcesClusterTest {
     }
 
     private static ClusterTestKit start(int members, String interval, String... properties) {
-        return ClusterTestKit.of(Application.class)
+        return TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none", "processhub.sources.interval=" + interval)
             .properties(properties)
             .start(members);

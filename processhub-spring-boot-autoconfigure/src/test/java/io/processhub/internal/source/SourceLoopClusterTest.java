@@ -12,6 +12,7 @@ import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.type.ChildTypes;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class SourceLoopClusterTest {
 
     @Test
     void retypedChildStaysStoppedAfterManualStop() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=none")
             .start(1)) {
             ProcessHubTemplate hub = cluster.hub();

@@ -7,8 +7,8 @@ import java.time.Instant;
 
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
-import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ class DurableAlarmIndexTest {
 
     @Test
     void firedAlarmsBehindALongSnapshotAreNotReadOnEveryPoll() throws SQLException {
-        try (PostgresServer server = PostgresServer.startOrSkip();
+        try (TestDatabase server = TestDatabase.postgres();
                 SingleConnectionDataSource database = new SingleConnectionDataSource(server.url(), true);
                 Connection backup = DriverManager.getConnection(server.url())) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);

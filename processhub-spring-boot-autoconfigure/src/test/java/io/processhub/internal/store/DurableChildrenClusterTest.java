@@ -18,8 +18,8 @@ import io.processhub.ChildSpec;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.LongRun;
-import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import io.processhub.support.TrackedChild;
 import io.processhub.test.FreePorts;
 import org.h2.tools.Server;
@@ -66,7 +66,7 @@ class DurableChildrenClusterTest {
 
     @Test
     void childrenOutliveAllMembersInPostgres() {
-        try (PostgresServer postgres = PostgresServer.startOrSkip()) {
+        try (TestDatabase postgres = TestDatabase.postgres()) {
             assertChildrenSurvive(postgres.url(), "always", "divergence");
             this.applications.close();
         }

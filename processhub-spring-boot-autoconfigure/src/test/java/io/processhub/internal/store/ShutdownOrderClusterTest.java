@@ -30,6 +30,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
+import io.processhub.support.H2Databases;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.test.FreePorts;
@@ -70,7 +71,7 @@ class ShutdownOrderClusterTest {
 
     private static final int CHILDREN = LongRun.size(10, 200);
 
-    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    private final String url = H2Databases.url();
 
     @AutoClose
     private final TestApplications applications = new TestApplications();

@@ -3,7 +3,6 @@ package io.processhub.internal.transaction;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -14,6 +13,7 @@ import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.support.FixedPlacement;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
@@ -38,7 +38,7 @@ public final class AccountCluster implements AutoCloseable {
     }
 
     public AccountCluster(String url, List<Class<?>> sources, String... properties) {
-        this.kit = ClusterTestKit.of(sources.toArray(Class<?>[]::new))
+        this.kit = TestApplications.kit(sources.toArray(Class<?>[]::new))
             .clock(this.clock)
             .properties("spring.datasource.url=" + url, "spring.datasource.hikari.maximum-pool-size=4",
                     "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
@@ -59,10 +59,6 @@ public final class AccountCluster implements AutoCloseable {
             }
         }));
         return losses;
-    }
-
-    public static String h2() {
-        return "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
     }
 
     public ClusterTestKit kit() {
@@ -98,12 +94,12 @@ public final class AccountCluster implements AutoCloseable {
             case "ordinary", "stateless" -> start(type, null);
             case "running" -> start(type, Accounts.script((_) -> {
             }));
-            default -> new Handle(this, "@entity/" + type + "/" + UUID.randomUUID());
+            default -> new Handle(this, "@entity/" + type + "/" + FixedPlacement.id());
         };
     }
 
     public Handle start(String type, @Nullable String script) {
-        String id = UUID.randomUUID().toString();
+        String id = FixedPlacement.id();
         hub().start(ChildSpec.of(id, type, script)).join().orThrow();
         return new Handle(this, id);
     }

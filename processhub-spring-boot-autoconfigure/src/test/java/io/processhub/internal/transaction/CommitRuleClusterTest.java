@@ -18,6 +18,7 @@ import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.internal.transaction.Combination.Fault;
+import io.processhub.support.H2Databases;
 import io.processhub.support.Seeds;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
@@ -56,7 +57,7 @@ class CommitRuleClusterTest {
     private AccountCluster cluster;
 
     String database() {
-        return AccountCluster.h2();
+        return H2Databases.url();
     }
 
     /** Return how many combinations with a fault to run. */

@@ -10,6 +10,7 @@ import io.processhub.ChildSpec;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Refused;
+import io.processhub.support.H2Databases;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.test.TestMember;
@@ -44,7 +45,7 @@ class DurablePartitionClusterTest {
 
     @Test
     void secondStartDuringAPartitionLosesNoCommit() {
-        try (AccountCluster cluster = new AccountCluster(AccountCluster.h2())) {
+        try (AccountCluster cluster = new AccountCluster(H2Databases.url())) {
             Queue<StateLostEvent> losses = cluster.recordLosses();
             List<TestMember> sides = cluster.kit().members();
             cluster.create("ordinary");
@@ -69,7 +70,7 @@ class DurablePartitionClusterTest {
     @Test
     @Tag("extended")
     void stopFencesTheOtherSideAndOutlastsItsOwn() {
-        try (AccountCluster cluster = new AccountCluster(AccountCluster.h2())) {
+        try (AccountCluster cluster = new AccountCluster(H2Databases.url())) {
             Queue<StateLostEvent> losses = cluster.recordLosses();
             TestMember stopping = cluster.kit().members().getFirst();
             TestMember other = cluster.kit().members().getLast();
@@ -100,7 +101,7 @@ class DurablePartitionClusterTest {
     @Test
     @Tag("extended")
     void memberThatIsCutOffAndReturnsReportsNoLoss() throws Refused {
-        try (AccountCluster cluster = new AccountCluster(AccountCluster.h2(),
+        try (AccountCluster cluster = new AccountCluster(H2Databases.url(),
                 "processhub.partition-tolerance.strategy=database")) {
             TestMember cut = cluster.kit().join();
             Queue<StateLostEvent> losses = cluster.recordLosses();
@@ -126,7 +127,7 @@ class DurablePartitionClusterTest {
     @Test
     @Tag("extended")
     void readsOfUnknownIdsLeaveNoRowsAfterARestart() throws Refused {
-        String url = AccountCluster.h2();
+        String url = H2Databases.url();
         try (AccountCluster cluster = new AccountCluster(url)) {
             IntStream.range(0, 50).forEach((_) -> cluster.create("durable").call().amounts());
             cluster.create("durable").call().plain(script((a) -> a.add(1)));

@@ -23,6 +23,7 @@ import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MariaDbServer;
 import io.processhub.support.PostgresServer;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterEach;
@@ -59,7 +60,7 @@ class FormerPrimaryClusterTest {
 
     private static final Duration OUTAGE_AFTER_STOP = Duration.ofSeconds(5);
 
-    private final ClusterTestKit kit = ClusterTestKit.of(Accounts.class)
+    private final ClusterTestKit kit = TestApplications.kit(Accounts.class)
         .properties("processhub.preset=database", "processhub.cluster.silence-timeout=10s",
                 "processhub.cluster.join.mode=database", "processhub.durability.initialize-schema=always",
                 "spring.datasource.hikari.minimum-idle=0", "logging.level.io.processhub=info");

@@ -30,6 +30,7 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Entries;
+import io.processhub.support.H2Databases;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +48,7 @@ class H2TransactionsClusterTest extends DatabaseContracts {
 
     @Override
     String database() {
-        return AccountCluster.h2();
+        return H2Databases.url();
     }
 
     @Tag("extended")

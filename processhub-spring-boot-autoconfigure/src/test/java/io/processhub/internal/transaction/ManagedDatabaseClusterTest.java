@@ -25,13 +25,14 @@ import io.processhub.internal.store.jdbc.PoolerCheck;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
+import io.processhub.support.Counters;
+import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.DatabaseEndpoint;
+import io.processhub.support.H2Databases;
 import io.processhub.support.MariaDbServer;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PgBouncer;
 import io.processhub.support.PostgresServer;
-import io.processhub.support.PresetCluster;
-import io.processhub.support.PresetCluster.CounterApi;
 import io.processhub.support.TestApplications;
 import io.processhub.test.FreePorts;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -355,7 +356,7 @@ class ManagedDatabaseClusterTest {
             book(account, onFirst, 1, () -> {
                 endpoint.switchTo(second.url());
                 onFirst.queryForList(SESSIONS, Long.class).forEach((id) -> onFirst.execute("kill " + id));
-                await().until(() -> new JdbcTemplate(second.database("mariadb")).queryForList(SESSIONS).size() > 1);
+                await().until(() -> second.jdbc().queryForList(SESSIONS).size() > 1);
                 onFirst.execute("do sleep(8)");
             });
             book(account, onFirst, 2, () -> onFirst.execute("do 0"));
@@ -390,13 +391,13 @@ class ManagedDatabaseClusterTest {
 
     @Test
     void presetFormsAClusterOverIpv6() {
-        assertPresetWorks(PresetCluster.inMemory(), "processhub.cluster.bind-address=::1");
+        assertPresetWorks(H2Databases.url(), "processhub.cluster.bind-address=::1");
     }
 
     private static void assertPresetWorks(String url, String... properties) {
-        try (PresetCluster cluster = new PresetCluster(url)) {
-            ProcessHubTemplate first = cluster.start(PresetCluster.Worker.class, properties);
-            ProcessHubTemplate second = cluster.start(PresetCluster.Worker.class, properties);
+        try (TestApplications cluster = TestApplications.withPreset(url)) {
+            ProcessHubTemplate first = cluster.startHub(Counters.Worker.class, properties);
+            ProcessHubTemplate second = cluster.startHub(Counters.Worker.class, properties);
             await().until(() -> first.members().size() == 2 && second.members().size() == 2);
             await().ignoreExceptions().until(() -> first.entity(CounterApi.class, "a").add(0) == 0);
             first.entity(CounterApi.class, "a").add(1);

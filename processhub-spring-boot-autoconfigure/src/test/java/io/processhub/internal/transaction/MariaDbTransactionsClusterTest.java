@@ -1,6 +1,6 @@
 package io.processhub.internal.transaction;
 
-import io.processhub.support.MariaDbServer;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 
 @Tag("extended")
@@ -8,7 +8,7 @@ class MariaDbTransactionsClusterTest extends DatabaseContracts {
 
     @Override
     String database() {
-        return closedAtEnd(MariaDbServer.startOrSkip()).url();
+        return closedAtEnd(TestDatabase.mariaDb()).url();
     }
 
 }

@@ -3,7 +3,7 @@ package io.processhub.internal.transaction;
 import java.util.List;
 
 import io.processhub.support.LongRun;
-import io.processhub.support.PostgresServer;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,11 +13,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("extended")
 class PostgresCommitRuleClusterTest extends CommitRuleClusterTest {
 
-    private PostgresServer server;
+    private TestDatabase server;
 
     @Override
     String database() {
-        this.server = PostgresServer.startOrSkip();
+        this.server = TestDatabase.postgres();
         return this.server.url();
     }
 
@@ -37,7 +37,7 @@ class PostgresCommitRuleClusterTest extends CommitRuleClusterTest {
 
     @Test
     void shorterIdleTimeoutOfTheApplicationStaysInForce() throws Accounts.Refused {
-        try (PostgresServer own = PostgresServer.startOrSkip();
+        try (TestDatabase own = TestDatabase.postgres();
                 AccountCluster strict = new AccountCluster(own.url(), List.of(Accounts.class, AdvisedAccounts.class),
                         "spring.datasource.hikari.connection-init-sql=set idle_in_transaction_session_timeout = 9000")) {
             strict.create("none")

@@ -14,7 +14,7 @@ import javax.sql.DataSource;
 import io.processhub.ChildCallException;
 import io.processhub.HubMessage;
 import io.processhub.internal.transaction.Accounts.Refused;
-import io.processhub.support.PostgresServer;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +33,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
 
     @Override
     String database() {
-        return closedAtEnd(PostgresServer.startOrSkip()).url();
+        return closedAtEnd(TestDatabase.postgres()).url();
     }
 
     @Test

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
@@ -20,6 +19,7 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
+import io.processhub.support.FixedPlacement;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -124,7 +124,7 @@ abstract class QueryContract {
     @ValueSource(
             strings = { "{\"amounts\":[1],\"currency\":\"EUR\"}", "{\"@version\":2,\"amounts\":[1]}", "\0PHSTAT\1cut" })
     void unreadableStateStaysIntactUntilItIsRepaired(String content) throws Refused {
-        Handle account = holding("durable", UUID.randomUUID().toString(), 1);
+        Handle account = holding("durable", FixedPlacement.id(), 1);
         this.hub.stop(account.id()).join();
         this.cluster.jdbc()
             .update("update PROCESSHUB_ENTITY set content = ? where child_key = ?",

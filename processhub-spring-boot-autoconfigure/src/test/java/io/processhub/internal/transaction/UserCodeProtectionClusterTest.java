@@ -22,10 +22,10 @@ import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.support.Counters;
 import io.processhub.support.DatabaseEndpoint;
-import io.processhub.support.MariaDbServer;
-import io.processhub.support.PostgresServer;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -34,7 +34,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -65,19 +64,18 @@ class UserCodeProtectionClusterTest {
     @ParameterizedTest
     @ValueSource(strings = { "PostgreSQL", "MariaDB" })
     void aLockOutlastsASlowPartnerButNotItsMember(String product) throws Exception {
-        try (AutoCloseable server = product.equals("MariaDB") ? MariaDbServer.startOrSkip()
-                : PostgresServer.startOrSkip()) {
-            String url = (server instanceof PostgresServer postgres) ? postgres.url() : ((MariaDbServer) server).url();
-            JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(url));
+        try (TestDatabase server = product.equals("MariaDB") ? TestDatabase.mariaDb()
+                : TestDatabase.postgres()) {
+            JdbcTemplate jdbc = server.jdbc();
             jdbc.execute("create table work (kind varchar(20) primary key, done int)");
             KINDS.forEach((kind) -> jdbc.update("insert into work values (?, 0)", kind));
-            DatabaseEndpoint network = new DatabaseEndpoint(url);
-            try (PresetCluster cluster = new PresetCluster(network.url(),
+            DatabaseEndpoint network = new DatabaseEndpoint(server.url());
+            try (TestApplications cluster = TestApplications.withPreset(network.url(),
                     "processhub.durability.initialize-schema=always",
                     "processhub.durability.transaction-idle-timeout=" + IDLE_TIMEOUT,
                     "processhub.calls.blocked-after=1s", "processhub.durability.time-limit=2s",
                     "processhub.shutdown-timeout=1s")) {
-                ProcessHubTemplate hub = cluster.start(Application.class);
+                ProcessHubTemplate hub = cluster.startHub(Application.class);
                 Partner partner = cluster.context(hub).getBean(Partner.class);
                 try (network) {
                     startEveryKind(hub);
@@ -279,7 +277,7 @@ class UserCodeProtectionClusterTest {
     @EnableTransactionManagement
     @Import({ Partner.class, Job.class, StatefulEntity.class, AlarmEntity.class, CalledChild.class,
             ScheduledChild.class, ListeningChild.class, ActivatingChild.class, RunningChild.class })
-    static class Application extends PresetCluster.Worker {
+    static class Application extends Counters.Worker {
 
         @Bean
         PlatformTransactionManager transactionManager(DataSource database) {

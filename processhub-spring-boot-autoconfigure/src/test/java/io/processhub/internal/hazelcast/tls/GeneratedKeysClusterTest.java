@@ -8,10 +8,11 @@ import java.util.Set;
 import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.runtime.NotStoredException;
-import io.processhub.support.PresetCluster;
-import io.processhub.support.PresetCluster.CounterApi;
-import io.processhub.support.PresetCluster.Web;
-import io.processhub.support.PresetCluster.Worker;
+import io.processhub.support.Counters.CounterApi;
+import io.processhub.support.Counters.Web;
+import io.processhub.support.Counters.Worker;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,10 +46,10 @@ class GeneratedKeysClusterTest {
         int port = FreePorts.first(2);
         String advertised = "127.0.0.1:" + (port + 1);
         try (RecordingRelay relay = new RecordingRelay(port + 1, port);
-                PresetCluster cluster = new PresetCluster(PresetCluster.inMemory())) {
-            cluster.start(Worker.class, "processhub.cluster.port=" + port,
+                TestApplications cluster = TestApplications.withPreset(H2Databases.url())) {
+            cluster.startHub(Worker.class, "processhub.cluster.port=" + port,
                     "processhub.cluster.advertised-address=" + advertised);
-            ProcessHubTemplate web = cluster.start(Web.class, "processhub.cluster.call-only=true");
+            ProcessHubTemplate web = cluster.startHub(Web.class, "processhub.cluster.call-only=true");
             assertThat(web.members()).extracting(Member::name).containsExactly(advertised);
             assertThat(web.entity(CounterApi.class, "confidential").add(1)).isOne();
             assertThat(relay.recorded()).isNotEmpty().doesNotContain("confidential");

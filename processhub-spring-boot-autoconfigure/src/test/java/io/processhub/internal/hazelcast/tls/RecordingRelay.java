@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-import io.processhub.support.TestCluster;
+import io.processhub.support.FixedPlacement;
 
 /** Forwards TCP connections from one local port to another, and records their bytes. */
 final class RecordingRelay implements AutoCloseable {
@@ -22,7 +22,7 @@ final class RecordingRelay implements AutoCloseable {
     private final List<ByteArrayOutputStream> streams = new CopyOnWriteArrayList<>();
 
     RecordingRelay(int port, int target) throws IOException {
-        this.server = TestCluster.listen(port);
+        this.server = FixedPlacement.listen(port);
         this.target = target;
         Thread.startVirtualThread(this::accept);
     }

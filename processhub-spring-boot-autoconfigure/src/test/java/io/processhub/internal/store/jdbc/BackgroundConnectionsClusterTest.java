@@ -20,7 +20,8 @@ import io.processhub.HubScheduled;
 import io.processhub.State;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleState;
-import io.processhub.support.PresetCluster;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -59,8 +60,8 @@ class BackgroundConnectionsClusterTest {
 
     @BeforeAll
     static void start() {
-        kit = ClusterTestKit.of(Application.class)
-            .properties("spring.datasource.url=" + PresetCluster.inMemory(),
+        kit = TestApplications.kit(Application.class)
+            .properties("spring.datasource.url=" + H2Databases.url(),
                     "spring.datasource.hikari.maximum-pool-size=" + POOL,
                     "spring.datasource.hikari.connection-timeout=1500", "processhub.durability.store=jdbc",
                     "processhub.durability.initialize-schema=always", "processhub.messages.max-attempts=1")

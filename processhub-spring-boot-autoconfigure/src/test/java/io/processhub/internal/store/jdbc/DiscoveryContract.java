@@ -8,10 +8,10 @@ import java.util.stream.IntStream;
 import io.processhub.CallOptions;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Quorum;
-import io.processhub.support.PresetCluster;
-import io.processhub.support.PresetCluster.CounterApi;
-import io.processhub.support.PresetCluster.Web;
-import io.processhub.support.PresetCluster.Worker;
+import io.processhub.support.Counters.CounterApi;
+import io.processhub.support.Counters.Web;
+import io.processhub.support.Counters.Worker;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -26,11 +26,11 @@ abstract class DiscoveryContract {
 
     @Test
     void membersFindEachOtherDespiteStaleRowsAndARestore() {
-        try (PresetCluster cluster = new PresetCluster(url(), "processhub.durability.table-prefix=FOUND_",
+        try (TestApplications cluster = TestApplications.withPreset(url(), "processhub.durability.table-prefix=FOUND_",
                 "processhub.durability.initialize-schema=always", "processhub.cluster.ssl.key-rotation=1s")) {
             JdbcTemplate jdbc = cluster.jdbc();
             List<ProcessHubTemplate> hubs = new CopyOnWriteArrayList<>();
-            Runnable start = () -> hubs.add(cluster.start(Worker.class));
+            Runnable start = () -> hubs.add(cluster.startHub(Worker.class));
             Race.run(start, start);
             await().until(() -> hubs.stream().allMatch((hub) -> hub.quorum().equals(new Quorum(true, 2, 2))));
             assertThat(hubs.getFirst().entity(CounterApi.class, "a").add(1)).isOne();
@@ -42,7 +42,7 @@ abstract class DiscoveryContract {
                 .mapToObj((i) -> "('old-" + i + "', 'hub-default', '127.0.0.1:1', 'node', false, '', 1)")
                 .collect(Collectors.joining(",")));
             long epoch = hubs.getFirst().find("@entity/counter/a").orElseThrow().epoch();
-            ProcessHubTemplate third = cluster.start(Web.class);
+            ProcessHubTemplate third = cluster.startHub(Web.class);
 
             await().until(() -> third.quorum().equals(new Quorum(true, 3, 3)));
             assertThat(third.entity(CounterApi.class, "a", CallOptions.defaults().withEntityType("counter")).add(1))

@@ -1,12 +1,12 @@
 package io.processhub.internal.store.jdbc;
 
-import io.processhub.support.PresetCluster;
+import io.processhub.support.H2Databases;
 
 class H2DiscoveryClusterTest extends DiscoveryContract {
 
     @Override
     String url() {
-        return PresetCluster.inMemory();
+        return H2Databases.url();
     }
 
 }

@@ -3,12 +3,12 @@ package io.processhub.internal.store.jdbc;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import java.util.UUID;
 
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.durability.DurableTables;
+import io.processhub.support.H2Databases;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class H2TransactionMigrationClusterTest extends TransactionMigrationContract {
     private final HikariDataSource database = new HikariDataSource();
 
     H2TransactionMigrationClusterTest() {
-        this.database.setJdbcUrl("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+        this.database.setJdbcUrl(H2Databases.url());
         this.database.setUsername("sa");
     }
 

@@ -23,10 +23,10 @@ import io.processhub.durability.DurableTables;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.support.Counters;
 import io.processhub.support.LongRun;
-import io.processhub.support.PostgresServer;
-import io.processhub.support.PresetCluster;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,11 +51,11 @@ class LongSnapshotClusterTest {
 
     @Test
     void deliveredRowsCostNothingAndLateCommitsKeepTheirOrder() throws SQLException {
-        try (PostgresServer server = PostgresServer.startOrSkip();
-                PresetCluster cluster = new PresetCluster(server.url(),
+        try (TestDatabase server = TestDatabase.postgres();
+                TestApplications cluster = TestApplications.withPreset(server.url(),
                         "processhub.durability.initialize-schema=always");
                 Connection backup = DriverManager.getConnection(server.url())) {
-            ProcessHubTemplate hub = cluster.start(Application.class);
+            ProcessHubTemplate hub = cluster.startHub(Application.class);
             JdbcTemplate jdbc = cluster.jdbc();
             deliver(hub, LongRun.size(100, 10_000));
             double rate = deliver(hub, LongRun.size(100, 5000));
@@ -133,7 +133,7 @@ class LongSnapshotClusterTest {
     }
 
     /** The open transaction has the smallest numbers, and replaces a named message. */
-    private static void commitLate(ProcessHubTemplate hub, PresetCluster cluster, JdbcTemplate jdbc) {
+    private static void commitLate(ProcessHubTemplate hub, TestApplications cluster, JdbcTemplate jdbc) {
         hub.send(message(0).named("replaced").after(Duration.ofHours(1)));
         pagesPerMessage(hub, jdbc);
         new TransactionTemplate(new DataSourceTransactionManager(cluster.context(hub).getBean(DataSource.class)))
@@ -152,7 +152,7 @@ class LongSnapshotClusterTest {
 
     @Test
     void purgeVisitsDeletedKeysOnce() throws SQLException {
-        try (PostgresServer server = PostgresServer.startOrSkip();
+        try (TestDatabase server = TestDatabase.postgres();
                 SingleConnectionDataSource database = new SingleConnectionDataSource(server.url(), true);
                 Connection backup = DriverManager.getConnection(server.url())) {
             DurableTables tables = new DurableTables(DurableTables.PREFIX);
@@ -206,7 +206,7 @@ class LongSnapshotClusterTest {
     }
 
     @Import(Inbox.class)
-    static class Application extends PresetCluster.Worker {
+    static class Application extends Counters.Worker {
 
     }
 

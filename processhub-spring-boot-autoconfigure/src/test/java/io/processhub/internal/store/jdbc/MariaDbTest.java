@@ -4,13 +4,15 @@ import java.util.Map;
 
 import javax.sql.DataSource;
 
-import io.processhub.support.MariaDbServer;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,11 +24,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 class MariaDbTest {
 
     @AutoClose
-    private static MariaDbServer server;
+    private static TestDatabase server;
 
     @BeforeAll
     static void start() {
-        server = MariaDbServer.startOrSkip();
+        server = TestDatabase.mariaDb();
+    }
+
+    private static DataSource withMySqlDriver() {
+        return new DriverManagerDataSource(server.url().replace("mariadb", "mysql"));
     }
 
     @Nested
@@ -34,7 +40,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mariadb");
+            return server.database();
         }
 
     }
@@ -44,7 +50,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mariadb");
+            return server.database();
         }
 
     }
@@ -54,7 +60,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mariadb");
+            return server.database();
         }
 
     }
@@ -64,7 +70,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mysql");
+            return withMySqlDriver();
         }
 
     }
@@ -74,7 +80,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mysql");
+            return withMySqlDriver();
         }
 
     }
@@ -84,7 +90,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mysql");
+            return withMySqlDriver();
         }
 
     }
@@ -94,7 +100,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mariadb");
+            return server.database();
         }
 
     }
@@ -105,7 +111,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mysql");
+            return withMySqlDriver();
         }
 
     }
@@ -116,7 +122,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mariadb");
+            return server.database();
         }
 
     }
@@ -127,7 +133,7 @@ class MariaDbTest {
 
         @Override
         DataSource database() {
-            return server.database("mariadb");
+            return server.database();
         }
 
     }

@@ -33,9 +33,8 @@ import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.runtime.StoredState;
-import io.processhub.support.MySqlServer;
-import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -67,7 +66,7 @@ class MillionRowsTest {
 
     @Test
     void postgres() {
-        try (PostgresServer server = PostgresServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.postgres()) {
             check(server.url(), "analyze ", (jdbc) -> {
                 jdbc.execute("select pg_stat_force_next_flush()");
                 return jdbc.queryForObject(
@@ -79,7 +78,7 @@ class MillionRowsTest {
 
     @Test
     void mySql() {
-        try (MySqlServer server = MySqlServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.mySql()) {
             check(server.url() + "&useServerPrepStmts=true&cachePrepStmts=true", "analyze table ",
                     (jdbc) -> jdbc.query("show session status like 'Handler_read%'", (row, _) -> row.getLong(2))
                         .stream()

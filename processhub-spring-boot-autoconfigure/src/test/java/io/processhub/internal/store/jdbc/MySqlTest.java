@@ -3,7 +3,7 @@ package io.processhub.internal.store.jdbc;
 import javax.sql.DataSource;
 
 import com.zaxxer.hikari.HikariDataSource;
-import io.processhub.support.MySqlServer;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 class MySqlTest {
 
     @AutoClose
-    private static MySqlServer server;
+    private static TestDatabase server;
 
     @AutoClose
     private static HikariDataSource serverPrepared;
@@ -27,9 +27,16 @@ class MySqlTest {
 
     @BeforeAll
     static void start() {
-        server = MySqlServer.startOrSkip();
-        serverPrepared = server.pool("useServerPrepStmts=true&cachePrepStmts=true");
-        affectedRows = server.pool("useAffectedRows=true&rewriteBatchedStatements=true");
+        server = TestDatabase.mySql();
+        serverPrepared = pool("useServerPrepStmts=true&cachePrepStmts=true");
+        affectedRows = pool("useAffectedRows=true&rewriteBatchedStatements=true");
+    }
+
+    private static HikariDataSource pool(String options) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(server.url() + "&" + options);
+        pool.setMinimumIdle(0);
+        return pool;
     }
 
     @Nested

@@ -1,13 +1,13 @@
 package io.processhub.internal.store.jdbc;
 
 import java.util.List;
-import java.util.UUID;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildSpec;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.store.jdbc.Notes.NoteApi;
+import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -27,12 +27,12 @@ class NonDurableTypesClusterTest {
 
     private static final int DRAFTS = 20;
 
-    private final String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+    private final String url = H2Databases.url();
 
     private final JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(this.url));
 
     @AutoClose
-    private final ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+    private final ClusterTestKit cluster = TestApplications.kit(Application.class)
         .properties("spring.main.web-application-type=none", "test.database=" + this.url,
                 "processhub.durability.store=jdbc", "processhub.durability.checkpoint-delay=0s",
                 "processhub.durability.cluster-settle=100ms");

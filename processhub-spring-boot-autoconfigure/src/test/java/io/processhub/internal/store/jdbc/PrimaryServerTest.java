@@ -10,7 +10,6 @@ import java.util.function.Supplier;
 
 import javax.sql.DataSource;
 
-import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.internal.protocol.VoterSet;
@@ -93,14 +92,14 @@ class PrimaryServerTest {
     @ValueSource(strings = { "mariadb", "mysql" })
     void openConnectionsLeaveAMariaDbServerThatBecomesReadOnly(String driver) {
         try (MariaDbServer server = MariaDbServer.startOrSkip()) {
-            assertRejectedWhileReadOnly(server.database(driver));
+            assertRejectedWhileReadOnly(new DriverManagerDataSource(server.url().replace("mariadb", driver)));
         }
     }
 
     @Test
     void openConnectionsLeaveAMySqlServerThatBecomesReadOnly() {
-        try (MySqlServer server = MySqlServer.startOrSkip(); HikariDataSource pool = server.pool("")) {
-            assertRejectedWhileReadOnly(new DriverManagerDataSource(pool.getJdbcUrl(), "root", ""));
+        try (MySqlServer server = MySqlServer.startOrSkip()) {
+            assertRejectedWhileReadOnly(server.database());
         }
     }
 

@@ -9,11 +9,10 @@ import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 
 import io.processhub.durability.DurableTables;
-import io.processhub.support.MariaDbServer;
-import io.processhub.support.MySqlServer;
-import io.processhub.support.PostgresServer;
-import io.processhub.support.PresetCluster;
-import io.processhub.support.PresetCluster.CounterApi;
+import io.processhub.support.Counters;
+import io.processhub.support.Counters.CounterApi;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -37,14 +36,14 @@ class SchemaLocksClusterTest {
 
     @Test
     void postgres() throws Exception {
-        try (PostgresServer server = PostgresServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.postgres()) {
             verify(server.url(), "postgresql", "lock_timeout", "Run the script again when no backup");
         }
     }
 
     @Test
     void mariaDb() throws Exception {
-        try (MariaDbServer server = MariaDbServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.mariaDb()) {
             verify(server.url(), "mariadb", "lock_wait_timeout", "rerun_after_backups");
         }
     }
@@ -52,7 +51,7 @@ class SchemaLocksClusterTest {
     @Test
     @Tag("long")
     void mySql() throws Exception {
-        try (MySqlServer server = MySqlServer.startOrSkip()) {
+        try (TestDatabase server = TestDatabase.mySql()) {
             verify(server.url(), "mysql", "lock_wait_timeout", "rerun_after_backups");
         }
     }
@@ -63,14 +62,14 @@ class SchemaLocksClusterTest {
                 new ClassPathResource("io/processhub/schema/" + vendor + "/R__processhub.sql"));
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         String showSetting = (vendor.equals("postgresql") ? "show " : "select @@") + setting;
-        try (PresetCluster cluster = new PresetCluster(url);
+        try (TestApplications cluster = TestApplications.withPreset(url);
                 SingleConnectionDataSource migration = new SingleConnectionDataSource(url, true);
                 SingleConnectionDataSource backup = new SingleConnectionDataSource(url, true)) {
             JdbcTemplate jdbc = new JdbcTemplate(migration);
             jdbc.execute("set session " + setting + " = 54321");
             String original = jdbc.queryForObject(showSetting, String.class);
             script.execute(migration);
-            CounterApi counter = cluster.start(PresetCluster.Worker.class).entity(CounterApi.class, "a");
+            CounterApi counter = cluster.startHub(Counters.Worker.class).entity(CounterApi.class, "a");
             await().ignoreExceptions().until(() -> counter.add(0) == 0);
 
             // These locks include those of a backup and those of a writer.
@@ -83,7 +82,7 @@ class SchemaLocksClusterTest {
             cluster.close();
 
             jdbc.execute("alter table PROCESSHUB_ENTITY drop column last_error, drop column written_at");
-            CounterApi beforeUpgrade = cluster.start(PresetCluster.Worker.class).entity(CounterApi.class, "b");
+            CounterApi beforeUpgrade = cluster.startHub(Counters.Worker.class).entity(CounterApi.class, "b");
             await().ignoreExceptions().until(() -> beforeUpgrade.add(0) == 0);
             whileLocked(backup, "select 1 from %s", () -> {
                 Future<?> upgrade = start(() -> tables.createForTransactions(migration));
