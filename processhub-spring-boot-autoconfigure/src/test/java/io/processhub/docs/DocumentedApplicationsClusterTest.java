@@ -56,9 +56,9 @@ class DocumentedApplicationsClusterTest {
         ProcessHubTemplate hub = this.applications.start(FeedsApplication.class, settings)
             .getBean(ProcessHubTemplate.class);
         ConfigurableApplicationContext other = this.applications.start(FeedsApplication.class, settings);
-        await().atMost(TestApplications.LONG).until(() -> hub.members().size() == 2 && hub.children().size() == 4);
+        await().until(() -> hub.members().size() == 2 && hub.children().size() == 4);
         other.getBean("processHubHazelcastInstance", HazelcastInstance.class).getLifecycleService().terminate();
-        await().atMost(TestApplications.LONG).until(() -> hub.children(Scope.LOCAL).size() == 4);
+        await().until(() -> hub.children(Scope.LOCAL).size() == 4);
     }
 
     /**

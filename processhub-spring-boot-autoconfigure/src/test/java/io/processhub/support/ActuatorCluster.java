@@ -46,9 +46,8 @@ public final class ActuatorCluster implements BeforeAllCallback, AfterAllCallbac
         // restart count.
         specs.add(ChildSpec.of("parked", "doomed", null).requireLabel("parks", "here"));
         readOnly().hub().startAll(specs, StartOptions.defaults().timeout(Duration.ofSeconds(60))).join().orThrow();
-        this.members.forEach((member) -> await().atMost(TestApplications.LONG)
-            .until(() -> member.hub().members().size() == 3 && member.hub().children().size() == CHILDREN
-                    && stateOf(member, "parked") == Claim.State.FAILED));
+        this.members.forEach((member) -> await().until(() -> member.hub().members().size() == 3
+                && member.hub().children().size() == CHILDREN && stateOf(member, "parked") == Claim.State.FAILED));
     }
 
     @Override

@@ -39,10 +39,14 @@ public final class HazelcastMembers implements AutoCloseable {
 
     private Function<Config, HazelcastInstance> starter = HazelcastMember::start;
 
-    /** Start no member yet, and later ones on Hazelcast's mock network, which can be split. */
+    /**
+     * Start no member yet, and later ones on Hazelcast's mock network, which can be
+     * split.
+     */
     public static HazelcastMembers onMockNetwork(int maximum) {
         HazelcastMembers members = new HazelcastMembers(0);
-        members.starter = new TestHazelcastInstanceFactory(maximum)::newHazelcastInstance;
+        TestHazelcastInstanceFactory network = new TestHazelcastInstanceFactory(maximum);
+        members.starter = (config) -> network.newHazelcastInstance(mergeQuickly(config));
         return members;
     }
 
@@ -53,6 +57,12 @@ public final class HazelcastMembers implements AutoCloseable {
     public static HazelcastMembers withLongBackupTimeout(int count) {
         return new HazelcastMembers(count,
                 (config) -> config.setProperty("hazelcast.operation.backup.timeout.millis", "30000"));
+    }
+
+    /** Search for other clusters every second instead of every five. */
+    public static Config mergeQuickly(Config config) {
+        return config.setProperty("hazelcast.merge.first.run.delay.seconds", "1")
+            .setProperty("hazelcast.merge.next.run.delay.seconds", "1");
     }
 
     public HazelcastMembers(int count) {
@@ -97,7 +107,7 @@ public final class HazelcastMembers implements AutoCloseable {
 
     /** Wait until all running members have joined and all partitions are backed up. */
     public void awaitSafe() {
-        await().atMost(TestApplications.LONG).until(() -> {
+        await().until(() -> {
             List<HazelcastInstance> running = this.started.stream()
                 .filter((member) -> member.getLifecycleService().isRunning())
                 .toList();

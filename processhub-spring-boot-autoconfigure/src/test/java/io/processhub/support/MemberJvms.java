@@ -57,12 +57,12 @@ public final class MemberJvms implements AutoCloseable {
     }
 
     public void awaitUp(String name) {
-        await(name + " is up").atMost(TestApplications.LONG).until(() -> this.recorder.isUp(name));
+        await(name + " is up").until(() -> this.recorder.isUp(name));
     }
 
     /** Wait until this many children run, on exactly these members. */
     public void awaitRunning(int children, String... members) {
-        await().atMost(TestApplications.LONG).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Map<String, DeploymentRecorder.RunningChild> running = this.recorder.running();
             Set<String> used = running.values()
                 .stream()

@@ -109,8 +109,7 @@ public final class PostgresServer extends DatabaseServer {
 
     /** Let this replica receive the primary's commits so far, and no later ones. */
     public void stopReplicating(PostgresServer primary) {
-        String position = primary.jdbc().queryForObject("select pg_current_wal_flush_lsn()::text",
-                String.class);
+        String position = primary.jdbc().queryForObject("select pg_current_wal_flush_lsn()::text", String.class);
         awaitTrue("select pg_last_wal_replay_lsn() >= '" + position + "'");
         configure("primary_conninfo = ''");
         awaitTrue("select count(*) = 0 from pg_stat_wal_receiver");
@@ -122,10 +121,8 @@ public final class PostgresServer extends DatabaseServer {
 
     /** Stop this server, promote its standby, and return as that one's standby. */
     public void switchOverTo(PostgresServer standby) throws IOException {
-        jdbc()
-            .execute("alter system set primary_conninfo = 'host=127.0.0.1 user=test port=" + standby.port() + "'");
-        run(tool("pg_ctl", "kill", "INT",
-                Files.readAllLines(Path.of(data(), "postmaster.pid")).getFirst()));
+        jdbc().execute("alter system set primary_conninfo = 'host=127.0.0.1 user=test port=" + standby.port() + "'");
+        run(tool("pg_ctl", "kill", "INT", Files.readAllLines(Path.of(data(), "postmaster.pid")).getFirst()));
         await().until(() -> Files.notExists(Path.of(data(), "postmaster.pid")));
         kill();
         standby.promote();
@@ -141,8 +138,8 @@ public final class PostgresServer extends DatabaseServer {
      * Restore the backup in one transaction, which can lose a deadlock with the clients.
      */
     public void restore() {
-        await().untilAsserted(() -> run(client("pg_restore", "--clean", "--single-transaction", "-d",
-                    "postgres", this.directory.resolve("backup").toString())));
+        await().untilAsserted(() -> run(client("pg_restore", "--clean", "--single-transaction", "-d", "postgres",
+                this.directory.resolve("backup").toString())));
     }
 
     /** Copy another server's database with this server's {@code pg_dump}. */

@@ -86,7 +86,7 @@ public final class ReplicaHubs extends TestHubs {
      * agree.
      */
     public void awaitOnOwners(int children) {
-        await().atMost(TestApplications.LONG).pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
+        await().pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
             Map<ChildKey, Set<MemberId>> due = new HashMap<>();
             owners().forEach((key, owning) -> due.put(key, ids(owning)));
             assertThat(due).hasSize(children);

@@ -75,7 +75,8 @@ public final class TestApplications implements AutoCloseable {
      */
     public static ClusterTestKit kit(Class<?>... sources) {
         return ClusterTestKit.of(sources)
-            .properties(TestCluster.LONG_LEASE, "spring.main.web-application-type=none", "processhub.cluster.port=" + FixedPlacement.ports());
+            .properties(TestCluster.LONG_LEASE, "spring.main.web-application-type=none",
+                    "processhub.cluster.port=" + FixedPlacement.ports());
     }
 
     public ConfigurableApplicationContext start(Class<?> application, String... properties) {
@@ -88,7 +89,8 @@ public final class TestApplications implements AutoCloseable {
                 : List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
                         "spring.application.name=" + sources.getFirst().getSimpleName(),
                         "test.database=" + this.presetDatabase, "processhub.preset=database",
-                        "processhub.cluster.bind-address=127.0.0.1", "processhub.cluster.port=" + FixedPlacement.ports()));
+                        "processhub.cluster.bind-address=127.0.0.1",
+                        "processhub.cluster.port=" + FixedPlacement.ports()));
         defaults.addAll(List.of(this.common));
         ConfigurableApplicationContext context = run(new SpringApplicationBuilder(sources.toArray(Class<?>[]::new)),
                 TestCluster.merge(defaults, properties));
@@ -116,8 +118,7 @@ public final class TestApplications implements AutoCloseable {
         List<ProcessHubTemplate> hubs = IntStream.range(0, count)
             .mapToObj((i) -> startHub(application, properties))
             .toList();
-        await().atMost(LONG)
-            .until(() -> hubs.stream().allMatch((hub) -> hub.members().size() == count && hub.quorum().held()));
+        await().until(() -> hubs.stream().allMatch((hub) -> hub.members().size() == count && hub.quorum().held()));
         return hubs;
     }
 
@@ -127,7 +128,7 @@ public final class TestApplications implements AutoCloseable {
             .map((context) -> context.getBean("processHubHazelcastInstance", HazelcastInstance.class))
             .map((instance) -> Thread.ofPlatform().start(() -> instance.getLifecycleService().terminate()))
             .toList();
-        await().atMost(LONG).until(() -> kills.stream().noneMatch(Thread::isAlive));
+        await().until(() -> kills.stream().noneMatch(Thread::isAlive));
         close();
     }
 

@@ -32,7 +32,9 @@ public final class TestCluster {
         return this.name;
     }
 
-    /** Return the properties of a member of this cluster. The given ones take precedence. */
+    /**
+     * Return the properties of a member of this cluster. The given ones take precedence.
+     */
     public String[] properties(String... more) {
         return merge(List.of("spring.main.banner-mode=off", "logging.level.io.processhub=info",
                 "processhub.cluster.name=" + this.name, "processhub.cluster.port=" + this.port), more);

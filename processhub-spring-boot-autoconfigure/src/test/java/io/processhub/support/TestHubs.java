@@ -288,8 +288,7 @@ public class TestHubs implements AutoCloseable {
     }
 
     public void awaitMembers(int count) {
-        await().atMost(TestApplications.LONG)
-            .until(() -> this.members.stream().allMatch((member) -> member.hub.members().size() == count));
+        await().until(() -> this.members.stream().allMatch((member) -> member.hub.members().size() == count));
     }
 
     /**
@@ -303,8 +302,7 @@ public class TestHubs implements AutoCloseable {
 
     /** Wait until the maps' backups are complete, so that a kill loses no data. */
     public void awaitBackups() {
-        await().atMost(TestApplications.LONG)
-            .until(() -> HazelcastBackups.areComplete(this.members.getFirst().instance));
+        await().until(() -> HazelcastBackups.areComplete(this.members.getFirst().instance));
     }
 
     public void kill(TestMember member) {

@@ -68,9 +68,10 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
     }
 
     private static WebMember start(List<Class<?>> sources, TestApplications cluster, String... properties) {
-        List<String> defaults = List.of("spring.main.web-application-type=servlet", "server.port=0", "management.endpoints.web.exposure.include=*",
-                "management.endpoint.health.show-details=always", "processhub.restart.max-restarts=1",
-                "processhub.restart.within=10m", "processhub.restart.backoff.initial=1ms");
+        List<String> defaults = List.of("spring.main.web-application-type=servlet", "server.port=0",
+                "management.endpoints.web.exposure.include=*", "management.endpoint.health.show-details=always",
+                "processhub.restart.max-restarts=1", "processhub.restart.within=10m",
+                "processhub.restart.backoff.initial=1ms");
         ConfigurableApplicationContext context = cluster.start(sources, TestCluster.merge(defaults, properties));
         return new WebMember(context,
                 "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/actuator");

@@ -38,13 +38,13 @@ class GossipContextClusterTest {
             .mapToObj((i) -> ChildSpec.of("child-" + i, Ticker.class, args))
             .toList();
         hubs.getFirst().startAll(specs).join().orThrow();
-        await().atMost(TestApplications.LONG).untilAsserted(() -> assertThat(hubs).allSatisfy((hub) -> {
+        await().untilAsserted(() -> assertThat(hubs).allSatisfy((hub) -> {
             assertThat(hub.children()).hasSize(100).isEqualTo(hubs.getFirst().children());
             assertThat(holders(hub)).hasSize(4);
             assertThat(hub.children(Scope.LOCAL)).isNotEmpty();
         }));
         hubs.getLast().stopAll(specs.stream().map((spec) -> spec.key().value()).toList()).join().orThrow();
-        await().atMost(TestApplications.LONG).until(() -> hubs.stream().allMatch((hub) -> hub.children().isEmpty()));
+        await().until(() -> hubs.stream().allMatch((hub) -> hub.children().isEmpty()));
     }
 
     private static Set<MemberId> holders(ProcessHubTemplate hub) {

@@ -16,7 +16,6 @@ import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.support.SleepingChild;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -128,8 +127,7 @@ class IsolationByDefaultJvmTest {
     void contextsWithSameExplicitClusterNameJoin() {
         ProcessHubTemplate one = hub(WithClusterName.class);
         ProcessHubTemplate other = hub(WithSameClusterName.class);
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(List.of(one.members().size(), other.members().size())).containsOnly(2));
+        await().untilAsserted(() -> assertThat(List.of(one.members().size(), other.members().size())).containsOnly(2));
     }
 
     @Test

@@ -109,7 +109,7 @@ class DifferingSettingsClusterTest {
      */
     private static void assertOwnersAgree(ConfigurableApplicationContext one, ConfigurableApplicationContext other,
             int copies) {
-        await().atMost(TestApplications.LONG).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Map<ChildKey, List<MemberId>> owners = owners(one);
             assertThat(owners).hasSize(CHILDREN)
                 .allSatisfy((key, members) -> assertThat(members).hasSize(copies))

@@ -32,9 +32,8 @@ class HeterogeneousMembersClusterTest {
     void callerOnlyMemberGetsNoChildrenAndDoesNotBlockSourcePolling() {
         this.members.start(Caller.class);
         ProcessHubTemplate worker = this.members.start(Worker.class).getBean(ProcessHubTemplate.class);
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(worker.children(Scope.LOCAL)).hasSize(CHILDREN)
-                .allMatch((row) -> row.active().filter((claim) -> claim.error() == null).isPresent()));
+        await().untilAsserted(() -> assertThat(worker.children(Scope.LOCAL)).hasSize(CHILDREN)
+            .allMatch((row) -> row.active().filter((claim) -> claim.error() == null).isPresent()));
     }
 
     @Test
@@ -43,10 +42,9 @@ class HeterogeneousMembersClusterTest {
         String type = "processhub.children[0].type=";
         ProcessHubTemplate first = this.members.start(Worker.class, id, type + "reader")
             .getBean(ProcessHubTemplate.class);
-        await().atMost(TestApplications.LONG).until(() -> first.find("listed").isPresent());
+        await().until(() -> first.find("listed").isPresent());
         this.members.start(Worker.class, id, type + "writer");
-        await().atMost(TestApplications.LONG)
-            .until(() -> first.find("listed").filter((row) -> row.spec().type().equals("writer")).isPresent());
+        await().until(() -> first.find("listed").filter((row) -> row.spec().type().equals("writer")).isPresent());
     }
 
     private static void idle(ChildContext<Void> child) throws InterruptedException {

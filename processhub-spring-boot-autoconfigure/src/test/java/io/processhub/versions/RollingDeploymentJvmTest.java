@@ -13,7 +13,6 @@ import java.util.stream.Collectors;
 
 import io.processhub.support.DeploymentRecorder;
 import io.processhub.support.MemberJvms;
-import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,7 +78,7 @@ class RollingDeploymentJvmTest {
     }
 
     private void awaitVersion(String version, Map<String, Integer> listed) {
-        await().atMost(TestApplications.LONG).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Map<String, DeploymentRecorder.RunningChild> running = this.recorder.running();
             assertThat(running).hasSize(CHILDREN + 2);
             assertThat(running.values()).allMatch((work) -> work.version().equals(version));

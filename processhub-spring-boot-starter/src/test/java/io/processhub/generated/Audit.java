@@ -20,7 +20,6 @@ import io.processhub.generated.Journal.Kind;
 import io.processhub.generated.Plan.Access;
 import io.processhub.generated.Plan.Behavior;
 import io.processhub.generated.Plan.Setting;
-import io.processhub.support.TestApplications;
 import tools.jackson.databind.json.JsonMapper;
 
 import org.springframework.dao.DataAccessException;
@@ -95,8 +94,7 @@ final class Audit {
     /** Return what the database contained at the given time or later. */
     synchronized Snapshot read(Instant earliest) {
         if (this.latest.time().isBefore(earliest)) {
-            this.latest = await().atMost(TestApplications.LONG)
-                .pollInSameThread()
+            this.latest = await().pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
                 .dontCatchUncaughtExceptions()

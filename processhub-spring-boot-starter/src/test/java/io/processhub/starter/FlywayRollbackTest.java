@@ -50,7 +50,9 @@ class FlywayRollbackTest {
         try (TestDatabase server = TestDatabase.postgres()) {
             String callback = "classpath:io/processhub/flyway/postgresql";
             JdbcTemplate jdbc = server.jdbc();
-            jdbc.execute("create schema hub; alter database " + jdbc.queryForObject("select current_database()", String.class) + " set search_path = public, hub");
+            jdbc.execute("create schema hub; alter database "
+                    + jdbc.queryForObject("select current_database()", String.class)
+                    + " set search_path = public, hub");
             new DurableTables("hub.PROCESSHUB_").create(server.database());
             assertThat(migrate(server.database(), OWN, callback)).isOne();
             assertThat(jdbc.queryForList("select schemaname from pg_tables where tablename like 'processhub%'",
@@ -60,8 +62,8 @@ class FlywayRollbackTest {
 
             jdbc.execute(
                     "create role migrator login; grant usage on schema hub to migrator; grant select, insert, update, delete on all tables in schema hub, public to migrator");
-            assertThat(
-                    migrate(new DriverManagerDataSource(server.url().replace("user=test", "user=migrator")), OWN, callback))
+            assertThat(migrate(new DriverManagerDataSource(server.url().replace("user=test", "user=migrator")), OWN,
+                    callback))
                 .isZero();
         }
     }

@@ -205,7 +205,7 @@ class UnchangedApplicationTest {
         inParallel(Collections.nCopies(20, manager), (_) -> inTransaction(manager, () -> {
             insert.run();
             exhausted.countDown();
-            await().atMost(TestApplications.LONG).pollDelay(Duration.ZERO).until(() -> exhausted.getCount() == 0);
+            await().pollDelay(Duration.ZERO).until(() -> exhausted.getCount() == 0);
             commitInChild(manager, insert);
         }));
     }
@@ -319,9 +319,11 @@ class UnchangedApplicationTest {
             }));
             hub().send(Work.class, task, (work) -> work.run(task));
         }
-        assertThat(await().atMost(TestApplications.LONG)
-            .until(() -> admin.queryForList("select last_error from PROCESSHUB_MESSAGE where last_error is not null",
-                    String.class), (errors) -> errors.size() == MANAGERS.size()))
+        assertThat(
+                await().until(
+                        () -> admin.queryForList(
+                                "select last_error from PROCESSHUB_MESSAGE where last_error is not null", String.class),
+                        (errors) -> errors.size() == MANAGERS.size()))
             .allSatisfy((error) -> assertThat(error).contains(IDLE_TIMEOUT));
     }
 

@@ -81,8 +81,7 @@ class TenantsTest {
         assertThat(cluster.hub().withMetadata(ChildSource.METADATA, "tenants")).hasSize(TENANTS);
     }
 
-    private static void injectFailedEmptyAndSlowPolls(ProcessHubTemplate hub, TestDatabase postgres,
-            JdbcClient table) {
+    private static void injectFailedEmptyAndSlowPolls(ProcessHubTemplate hub, TestDatabase postgres, JdbcClient table) {
         Map<String, String> before = Map.copyOf(TenantFeed.RUNNING);
         table.sql("alter table tenant rename to hidden").update();
         awaitDoubt((doubt) -> doubt.reason().startsWith("the poll failed"));

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 import io.processhub.support.MemberJvms;
-import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -42,7 +41,7 @@ class HostNamesJvmTest {
 
             members.write("hosts", "127.0.0.11 one.test\n127.0.0.12 two.test\n");
             members.awaitRunning(CHILDREN, "one", "two");
-            await().atMost(TestApplications.LONG).until(() -> members.log("one").contains("has now reached its peers"));
+            await().until(() -> members.log("one").contains("has now reached its peers"));
 
             two.destroy();
             members.awaitRunning(CHILDREN, "one");

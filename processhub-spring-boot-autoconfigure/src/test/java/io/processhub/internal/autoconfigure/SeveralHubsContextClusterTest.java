@@ -55,7 +55,7 @@ class SeveralHubsContextClusterTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(TestApplications.LONG).untilAsserted(assertion);
+        await().untilAsserted(assertion);
     }
 
     private static List<ChildSpec> specs(@Nullable Object args) {

@@ -60,8 +60,7 @@ class SeveralHubsMapsClusterTest {
         hub(first, "games").start(ChildSpec.of("g", "session", SEATS)).join().orThrow();
         this.applications.killAll();
         ConfigurableApplicationContext next = start(WithDatabase.class, properties);
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(running(hub(next, "prices"))).containsExactly("p"));
+        await().untilAsserted(() -> assertThat(running(hub(next, "prices"))).containsExactly("p"));
         assertThat(hub(next, "games").find("g")).isEmpty();
     }
 
@@ -73,7 +72,7 @@ class SeveralHubsMapsClusterTest {
         assertThat(hazelcast.getConfig().getProperty("own")).isEqualTo("yes");
         assertThat(hazelcast.getConfig().getSplitBrainProtectionConfigs())
             .containsOnlyKeys(HazelcastConfigs.registryName("games"));
-        await().atMost(TestApplications.LONG).until(() -> hub(application, "games").quorum().held());
+        await().until(() -> hub(application, "games").quorum().held());
         hub(application, "prices").start(ChildSpec.of("p", "session", null)).join().orThrow();
         hub(application, "games").start(ChildSpec.of("g", "session", SEATS)).join().orThrow();
         assertThat(running(hub(application, "games"))).containsExactly("g");

@@ -59,7 +59,7 @@ class StrategyExamplesClusterTest {
                 "processhub.migration.strategy=quiet-hours", "processhub.synchronization.strategy=spread-by-size",
                 "processhub.partition-tolerance.strategy=two-thirds");
         start(hubs.getFirst());
-        assertThat(hubs).allSatisfy((hub) -> await().atMost(TestApplications.LONG).untilAsserted(() -> {
+        assertThat(hubs).allSatisfy((hub) -> await().untilAsserted(() -> {
             assertThat(hub.quorum().required()).isEqualTo(3);
             assertTenantsAreTogetherWithOneStandbyEach(hub);
         }));
@@ -87,11 +87,11 @@ class StrategyExamplesClusterTest {
         start(first);
         ProcessHubTemplate newcomer = this.applications.start(Application.class, quietHours)
             .getBean(ProcessHubTemplate.class);
-        await().atMost(TestApplications.LONG).until(first::isLocked);
+        await().until(first::isLocked);
         newcomer.start(ChildSpec.of("new", SleepingChild.class)).get(30, TimeUnit.SECONDS).orThrow();
         assertThat(holders(first)).hasSize(CHILDREN).containsOnly(first.localMember().id());
         now = Instant.parse("2026-01-02T02:00:00Z");
-        await().atMost(TestApplications.LONG).until(() -> holders(first).contains(newcomer.localMember().id()));
+        await().until(() -> holders(first).contains(newcomer.localMember().id()));
     }
 
     private static List<MemberId> holders(ProcessHubTemplate hub) {

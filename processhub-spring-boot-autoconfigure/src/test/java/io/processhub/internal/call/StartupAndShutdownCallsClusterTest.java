@@ -46,8 +46,7 @@ class StartupAndShutdownCallsClusterTest {
         try (TestApplications applications = new TestApplications()) {
             ConfigurableApplicationContext first = applications.start(Serving.class);
             ProcessHubTemplate other = applications.start(Asking.class).getBean(ProcessHubTemplate.class);
-            await().atMost(TestApplications.LONG)
-                .until(() -> first.getBean(ProcessHubTemplate.class).find("a").isPresent());
+            await().until(() -> first.getBean(ProcessHubTemplate.class).find("a").isPresent());
             Serving serving = first.getBean(Serving.class);
             first.close();
             assertThat(serving.replies).containsExactly("yes");

@@ -26,7 +26,6 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.metrics.HubMeters;
 import io.processhub.support.DeployedApplication;
 import io.processhub.support.MemberJvms;
-import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,20 +81,18 @@ class CrashingChildJvmTest {
                     Culprit.class, Actuator.class)
                 .run(Stream.of(jvms.properties("last", "test.fault=none")).map("--"::concat).toArray(String[]::new))) {
                 ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
-                await().atMost(TestApplications.LONG)
-                    .until(() -> hub.members().stream().filter(Member::isUp).count() == victims.size() + 1);
+                await().until(() -> hub.members().stream().filter(Member::isUp).count() == victims.size() + 1);
                 hub.startAll(IntStream.range(0, HEALTHY)
                     .mapToObj((i) -> ChildSpec.of("c-" + i, DeployedApplication.Counter.class,
                             new DeployedApplication.Counter.Args(1)))
                     .toList()).join().orThrow();
-                await().atMost(TestApplications.LONG).until(() -> jvms.recorder.running().size() == HEALTHY);
+                await().until(() -> jvms.recorder.running().size() == HEALTHY);
 
                 String id = idThatReachesThisMemberLast(hub);
                 var _ = hub
                     .startAll(List.of(ChildSpec.of(id, Culprit.class).restart(RestartPolicy.DEFAULT.withMode(mode))));
-                await().atMost(TestApplications.LONG).until(() -> processes.stream().noneMatch(Process::isAlive));
-                await().atMost(TestApplications.LONG)
-                    .until(() -> jvms.recorder.running().containsKey(id) || isParked(hub, id));
+                await().until(() -> processes.stream().noneMatch(Process::isAlive));
+                await().until(() -> jvms.recorder.running().containsKey(id) || isParked(hub, id));
 
                 assertThat(jvms.recorder.running()).as("children that were started").doesNotContainKey(id);
                 jvms.awaitRunning(HEALTHY, "last");

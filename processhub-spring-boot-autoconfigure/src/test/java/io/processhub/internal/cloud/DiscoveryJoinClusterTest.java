@@ -14,7 +14,6 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.cloud.HubDiscoveryAutoConfiguration;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TrackedChild;
 import org.junit.jupiter.api.AfterEach;
@@ -60,7 +59,7 @@ class DiscoveryJoinClusterTest {
     @AfterEach
     void close() {
         this.end.countDown();
-        await().atMost(TestApplications.LONG).until(() -> this.applications.stream().noneMatch(Thread::isAlive));
+        await().until(() -> this.applications.stream().noneMatch(Thread::isAlive));
         LateRegistry.PORTS.clear();
     }
 
@@ -82,7 +81,7 @@ class DiscoveryJoinClusterTest {
     @Test
     void childrenWaitUntilRegistryListsBothMembers() {
         startAll(2, Late.class, "processhub.cluster.join.mode=discovery-client");
-        await().atMost(TestApplications.LONG).until(() -> instances().size() == 2);
+        await().until(() -> instances().size() == 2);
         assertThat(instances()).allSatisfy((one) -> assertThat(one.getCluster().getMembers()).hasSize(1));
         assertThat(TrackedChild.peaks(this.name)).isEmpty();
         this.ports.stream().limit(2).map(TestCluster::port).forEach(LateRegistry.PORTS::add);
@@ -135,10 +134,9 @@ class DiscoveryJoinClusterTest {
     }
 
     private void awaitOneCluster(int count) {
-        await().atMost(TestApplications.LONG)
-            .until(() -> this.hubs.size() == count && this.hubs.stream()
-                .allMatch((hub) -> hub.members().size() == count && hub.children().size() == 3));
-        await().atMost(TestApplications.LONG).until(() -> TrackedChild.peaks(this.name).size() == 3);
+        await().until(() -> this.hubs.size() == count
+                && this.hubs.stream().allMatch((hub) -> hub.members().size() == count && hub.children().size() == 3));
+        await().until(() -> TrackedChild.peaks(this.name).size() == 3);
     }
 
     /** An application whose service registry is initially empty. */

@@ -120,8 +120,8 @@ class EntityStartupClusterTest {
     @Test
     void scheduledMethodRunsInTheMailboxAndDoesNotKeepAnEntityActive() {
         ProcessHubTemplate hub = this.applications.start(WithSchedule.class).getBean(ProcessHubTemplate.class);
-        await().atMost(TestApplications.LONG).until(() -> hub.entity(Ticks.class, "a").getAsLong() > 2);
-        await().atMost(TestApplications.LONG).pollInterval(Duration.ofMillis(20)).until(() -> hub.children().isEmpty());
+        await().until(() -> hub.entity(Ticks.class, "a").getAsLong() > 2);
+        await().pollInterval(Duration.ofMillis(20)).until(() -> hub.children().isEmpty());
         assertThat(Ticking.threads).allMatch((name) -> name.endsWith("/call"));
     }
 

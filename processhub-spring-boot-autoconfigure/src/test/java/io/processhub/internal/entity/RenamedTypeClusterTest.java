@@ -100,7 +100,8 @@ class RenamedTypeClusterTest {
     }
 
     private static void rename(String url, String product) {
-        try (TestApplications cluster = TestApplications.withPreset(url, "processhub.durability.initialize-schema=always")) {
+        try (TestApplications cluster = TestApplications.withPreset(url,
+                "processhub.durability.initialize-schema=always")) {
             JdbcTemplate jdbc = cluster.jdbc();
             ProcessHubTemplate first = cluster.startHub(FirstRelease.class);
             store(first, jdbc);

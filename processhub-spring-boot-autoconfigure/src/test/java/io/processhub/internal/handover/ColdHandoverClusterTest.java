@@ -45,8 +45,7 @@ class ColdHandoverClusterTest {
         counter.behave(behavior);
         TestMember holder = cluster.awaitRunning(id);
         assertThat(requestMove(cluster, id)).isNotCompleted();
-        await().atMost(TestApplications.LONG)
-            .until(() -> holder.bean(Application.class).deferrals.getOrDefault(id, "").contains(reason));
+        await().until(() -> holder.bean(Application.class).deferrals.getOrDefault(id, "").contains(reason));
         assertThat(counter.increment()).isEqualTo(2);
         assertThat(cluster.awaitRunning(id)).isSameAs(holder);
     }

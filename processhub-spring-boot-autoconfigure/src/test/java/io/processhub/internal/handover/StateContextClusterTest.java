@@ -64,7 +64,7 @@ class StateContextClusterTest {
         JournalApi journal = start(one);
         Page page = journal.write("first", Instant.parse("2026-11-23T10:15:30.123456789Z"));
         ProcessHubTemplate other = application(Application.class, hot);
-        await().atMost(TestApplications.LONG).until(() -> one.members().size() == 2 && other.members().size() == 2);
+        await().until(() -> one.members().size() == 2 && other.members().size() == 2);
         first.close();
         assertThat(other.client(JournalApi.class, "journal").pages()).containsExactly(page);
     }
@@ -75,10 +75,10 @@ class StateContextClusterTest {
         JournalApi journal = start(application.getBean(ProcessHubTemplate.class));
         Page page = journal.write("first", Instant.EPOCH);
         OwnSerializer own = application.getBean(OwnSerializer.class);
-        await().atMost(TestApplications.LONG).until(() -> own.written.get() == 1);
+        await().until(() -> own.written.get() == 1);
         assertThat(own.read).as("the first checkpoint is verified by deserializing it").hasValue(1);
         journal.fail();
-        await().atMost(TestApplications.LONG).until(() -> own.read.get() == 2);
+        await().until(() -> own.read.get() == 2);
         assertThat(journal.pages()).containsExactly(page);
     }
 
@@ -100,10 +100,9 @@ class StateContextClusterTest {
         hub.start(ChildSpec.of("a", Ticker.class, new Ticker.Args(Duration.ofHours(1), 0))).join().orThrow();
         HazelcastInstance hazelcast = application.getBean("processHubHazelcastInstance", HazelcastInstance.class);
         start(hub).write("first", Instant.EPOCH);
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(hazelcast.getMap("processhub.default.states").keySet())
-                .extracting(Object::toString)
-                .containsExactly("journal"));
+        await().untilAsserted(
+                () -> assertThat(hazelcast.getMap("processhub.default.states").keySet()).extracting(Object::toString)
+                    .containsExactly("journal"));
     }
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

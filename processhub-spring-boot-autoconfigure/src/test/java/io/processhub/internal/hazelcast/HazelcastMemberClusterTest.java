@@ -66,8 +66,7 @@ class HazelcastMemberClusterTest {
     void exhaustedPortRangeIsReportedAndNothingLeaks() throws IOException {
         int port = FreePorts.first(2);
         HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 2);
-        try (ServerSocket first = FixedPlacement.listen(port);
-                ServerSocket second = FixedPlacement.listen(port + 1)) {
+        try (ServerSocket first = FixedPlacement.listen(port); ServerSocket second = FixedPlacement.listen(port + 1)) {
             assertFailsCleanly(settings, "127.0.0.1: all ports from " + port + " to " + (port + 1) + " are in use");
             assertThat(first.isBound() && second.isBound()).isTrue();
         }

@@ -280,7 +280,8 @@ class MemberPhasesClusterTest {
     }
 
     private static ProcessHubTemplate startUnconnected(TestApplications cluster, int port, int unreachable) {
-        return cluster.startHub(Unconnected.class, "processhub.cluster.port=" + port, "test.unreachable=" + unreachable);
+        return cluster.startHub(Unconnected.class, "processhub.cluster.port=" + port,
+                "test.unreachable=" + unreachable);
     }
 
     private static void hold(ProcessHubTemplate hub) {

@@ -190,8 +190,7 @@ class ValueSerializationClusterTest {
     @Import({ Porter.class, Priced.class, Money.Json.class })
     static class Application {
 
-        private static final DataSource database = new DriverManagerDataSource(
-                H2Databases.url());
+        private static final DataSource database = new DriverManagerDataSource(H2Databases.url());
 
         @Bean
         DataSource database() {

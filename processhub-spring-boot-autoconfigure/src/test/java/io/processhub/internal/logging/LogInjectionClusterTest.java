@@ -55,9 +55,8 @@ class LogInjectionClusterTest {
         hub.start(spec).get(30, TimeUnit.SECONDS).orThrow();
         assertThatThrownBy(() -> hub.ask("liar" + INJECTION, "fail", String.class).get(30, TimeUnit.SECONDS));
         hub.tell("liar" + INJECTION, "end");
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(output).contains("Hook 'broken' failed", "child liar\\nFORGED\\rFORGED",
-                    "threw an exception while handling", "a line of its own", "no longer"));
+        await().untilAsserted(() -> assertThat(output).contains("Hook 'broken' failed", "child liar\\nFORGED\\rFORGED",
+                "threw an exception while handling", "a line of its own", "no longer"));
         hub.stop("liar" + INJECTION).get(30, TimeUnit.SECONDS);
         this.applications.close();
         assertThat(output.toString().lines()).noneMatch((line) -> line.startsWith("FORGED"));

@@ -67,7 +67,8 @@ class MessageLimitsClusterTest {
 
     private final Partner partner = new Partner();
 
-    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url(), "partner=" + this.partner.url());
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
+            "partner=" + this.partner.url());
 
     @BeforeEach
     void reset() {

@@ -46,8 +46,7 @@ class ClockStepJvmTest {
                 .run(new SpringApplicationBuilder(DeployedApplication.class), members.properties("local"))) {
                 ProcessHubTemplate hub = local.getBean(ProcessHubTemplate.class);
                 members.awaitRunning(CHILDREN, "oldest", "local");
-                await("the join has moved its last child").atMost(TestApplications.LONG)
-                    .during(Duration.ofSeconds(2))
+                await("the join has moved its last child").during(Duration.ofSeconds(2))
                     .until(() -> members.recorder.takeMoves().isEmpty());
                 List<Member> before = hub.members();
                 members.recorder.takeMoves();
@@ -63,7 +62,7 @@ class ClockStepJvmTest {
                 // The order of versions in a deployment must not follow the local clock.
                 members.start("new", List.of(), clock(members.write("new.clock", "-86400")),
                         "spring.application.version=2");
-                await().atMost(TestApplications.LONG).until(() -> hub.members().size() == 3);
+                await().until(() -> hub.members().size() == 3);
                 assertThat(hub.localMember().application().isOutdatedBy(hub.members().getLast().application()))
                     .as("the version that started last is the newer one")
                     .isTrue();

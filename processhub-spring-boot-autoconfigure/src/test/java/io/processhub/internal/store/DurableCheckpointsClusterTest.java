@@ -48,37 +48,35 @@ class DurableCheckpointsClusterTest {
     void childrenResumeFromStoredCheckpointAfterAllMembersAreKilled(String delay) {
         ProcessHubTemplate hub = startAll(2, "processhub.durability.checkpoint-delay=" + delay);
         hub.startAll(specs()).join().orThrow();
-        await().atMost(TestApplications.LONG).until(() -> inDatabase().size() == CHILDREN);
+        await().until(() -> inDatabase().size() == CHILDREN);
         this.applications.killAll();
         Map<String, Integer> kept = inDatabase();
         assertThat(kept).allSatisfy((key, count) -> assertThat(count).isBetween(1,
                 CheckpointingChild.SAVED.getOrDefault(named(key), 0) + 1));
         CheckpointingChild.RESTORED.keySet().removeIf((name) -> name.startsWith(this.scope));
         startAll(2, "processhub.durability.checkpoint-delay=" + delay);
-        await().atMost(TestApplications.LONG).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Map<String, Integer> found = new HashMap<>();
             kept.keySet().forEach((key) -> found.put(key, CheckpointingChild.RESTORED.get(named(key))));
             assertThat(found).isEqualTo(kept);
         });
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(inDatabase())
-                .allSatisfy((key, count) -> assertThat(count).isGreaterThan(kept.get(key))));
+        await().untilAsserted(() -> assertThat(inDatabase())
+            .allSatisfy((key, count) -> assertThat(count).isGreaterThan(kept.get(key))));
     }
 
     @Test
     void shutdownFlushesPendingCheckpointsAndStopDeletesThem() {
         ProcessHubTemplate hub = startAll(1, "processhub.durability.checkpoint-delay=1h");
         hub.startAll(specs()).join().orThrow();
-        await().atMost(TestApplications.LONG)
-            .until(() -> specs().stream()
-                .allMatch((spec) -> CheckpointingChild.SAVED.containsKey(named(spec.key().value()))));
+        await().until(() -> specs().stream()
+            .allMatch((spec) -> CheckpointingChild.SAVED.containsKey(named(spec.key().value()))));
         assertThat(inDatabase()).isEmpty();
         this.applications.close();
         assertThat(inDatabase()).hasSize(CHILDREN);
         ProcessHubTemplate again = startAll(1);
-        await().atMost(TestApplications.LONG).until(() -> CheckpointingChild.RESTORED.containsKey(named("t-0")));
+        await().until(() -> CheckpointingChild.RESTORED.containsKey(named("t-0")));
         again.stop("t-0").join().orThrow();
-        await().atMost(TestApplications.LONG).until(() -> !inDatabase().containsKey("t-0"));
+        await().until(() -> !inDatabase().containsKey("t-0"));
     }
 
     private String named(String key) {

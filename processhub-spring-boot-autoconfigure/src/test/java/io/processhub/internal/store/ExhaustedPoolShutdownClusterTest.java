@@ -58,13 +58,13 @@ class ExhaustedPoolShutdownClusterTest {
         ConfigurableApplicationContext first = start();
         ConfigurableApplicationContext second = start();
         ProcessHubTemplate hub = second.getBean(ProcessHubTemplate.class);
-        await().atMost(TestApplications.LONG).until(() -> hub.members().size() == 2);
+        await().until(() -> hub.members().size() == 2);
         startFive(first);
         List<Connection> taken = exhaustPool(first);
         taken.addAll(exhaustPool(second));
         CompletableFuture.runAsync(first::close).get(25, TimeUnit.SECONDS);
         release(taken);
-        await().atMost(TestApplications.LONG).until(() -> hub.members().size() == 1);
+        await().until(() -> hub.members().size() == 1);
         second.close();
         assertThat(output).doesNotContain("Failed to write the latest states");
         assertThat(inDatabase()).hasSize(5);
@@ -96,9 +96,8 @@ class ExhaustedPoolShutdownClusterTest {
             .mapToObj((i) -> ChildSpec.of("t-" + i, CheckpointingChild.class, new TrackedChild.Args(this.scope)))
             .toList();
         application.getBean(ProcessHubTemplate.class).startAll(specs).join().orThrow();
-        await().atMost(TestApplications.LONG)
-            .until(() -> specs.stream()
-                .allMatch((spec) -> CheckpointingChild.SAVED.containsKey(this.scope + "/" + spec.key())));
+        await().until(() -> specs.stream()
+            .allMatch((spec) -> CheckpointingChild.SAVED.containsKey(this.scope + "/" + spec.key())));
     }
 
     private static List<Connection> exhaustPool(ConfigurableApplicationContext application) throws SQLException {

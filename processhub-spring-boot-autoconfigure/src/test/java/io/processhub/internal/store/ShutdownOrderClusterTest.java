@@ -103,10 +103,9 @@ class ShutdownOrderClusterTest {
         List<ConfigurableApplicationContext> members = IntStream.range(0, 3)
             .mapToObj((i) -> start(BootPool.class, "processhub.partition-tolerance.strategy=" + strategy))
             .toList();
-        await().atMost(TestApplications.LONG)
-            .until(() -> members.stream()
-                .map((member) -> member.getBean(ProcessHubTemplate.class))
-                .allMatch((hub) -> hub.members().size() == 3 && hub.quorum().held()));
+        await().until(() -> members.stream()
+            .map((member) -> member.getBean(ProcessHubTemplate.class))
+            .allMatch((hub) -> hub.members().size() == 3 && hub.quorum().held()));
         startChildren(members.getFirst().getBean(ProcessHubTemplate.class));
         for (Thread closing : members.stream().map((member) -> Thread.ofPlatform().start(member::close)).toList()) {
             closing.join();

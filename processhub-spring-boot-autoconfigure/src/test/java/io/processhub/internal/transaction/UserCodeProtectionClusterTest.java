@@ -64,8 +64,7 @@ class UserCodeProtectionClusterTest {
     @ParameterizedTest
     @ValueSource(strings = { "PostgreSQL", "MariaDB" })
     void aLockOutlastsASlowPartnerButNotItsMember(String product) throws Exception {
-        try (TestDatabase server = product.equals("MariaDB") ? TestDatabase.mariaDb()
-                : TestDatabase.postgres()) {
+        try (TestDatabase server = product.equals("MariaDB") ? TestDatabase.mariaDb() : TestDatabase.postgres()) {
             JdbcTemplate jdbc = server.jdbc();
             jdbc.execute("create table work (kind varchar(20) primary key, done int)");
             KINDS.forEach((kind) -> jdbc.update("insert into work values (?, 0)", kind));

@@ -22,13 +22,13 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-import io.micrometer.core.instrument.MeterRegistry;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.tcp.TcpServerConnection;
 import com.hazelcast.test.Accessors;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.processhub.ChildSpec;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.tls.TlsMembers.Notes;
@@ -151,8 +151,7 @@ class TlsClusterTest {
         try (RecordingRelay listener = new RecordingRelay(port + 2, port)) {
             this.members.beginAt(port + 1, "processhub.cluster.secret=s3cret",
                     "processhub.cluster.join.members=127.0.0.1:" + (port + 2));
-            await().atMost(TestApplications.LONG)
-                .until(() -> listener.recorded().matches("(?s).*\\+secret:\\p{XDigit}{40}.*"));
+            await().until(() -> listener.recorded().matches("(?s).*\\+secret:\\p{XDigit}{40}.*"));
         }
     }
 
@@ -231,8 +230,7 @@ class TlsClusterTest {
             second.trusting(this.ca, next).writeTo(shared);
             awaitFromBoth(output, "use the certificate 'CN=second'");
             second.writeTo(shared);
-            await().atMost(TestApplications.LONG)
-                .untilAsserted(() -> assertRejected(context(first.trusting(next)), "TLSv1.3"));
+            await().untilAsserted(() -> assertRejected(context(first.trusting(next)), "TLSv1.3"));
             assertAccepted(second);
             load.finish();
         }
@@ -251,21 +249,19 @@ class TlsClusterTest {
     }
 
     private static void awaitFromBoth(CapturedOutput output, String message) {
-        await().atMost(TestApplications.LONG)
-            .until(() -> output.getAll().lines().filter((line) -> line.contains(message)).count() >= 2);
+        await().until(() -> output.getAll().lines().filter((line) -> line.contains(message)).count() >= 2);
     }
 
     private static void startChildren(Starting a, Starting b) {
         TlsMembers.awaitCluster(a, b);
-        await().atMost(TestApplications.LONG)
-            .until(() -> Stream.of(a, b)
-                .allMatch((member) -> member.hub().quorum().held()
-                        && member.hub().members().stream().allMatch((other) -> other.isUp())));
+        await().until(() -> Stream.of(a, b)
+            .allMatch((member) -> member.hub().quorum().held()
+                    && member.hub().members().stream().allMatch((other) -> other.isUp())));
         a.hub()
             .startAll(IDS.stream().map((id) -> ChildSpec.of(id, "notes", new Notes.Args("ARGS-MARKER"))).toList())
             .join()
             .orThrow();
-        await().atMost(TestApplications.LONG).until(() -> a.childStarts() + b.childStarts() == IDS.size());
+        await().until(() -> a.childStarts() + b.childStarts() == IDS.size());
     }
 
     private static String ask(Starting member, String id, String message) {
@@ -345,7 +341,7 @@ class TlsClusterTest {
         /** Require another round of calls, and that no call has failed. */
         void finish() {
             int before = this.rounds.get();
-            await().atMost(TestApplications.LONG).until(() -> this.rounds.get() > before + 1 || this.done.isDone());
+            await().until(() -> this.rounds.get() > before + 1 || this.done.isDone());
             close();
             this.done.join();
         }

@@ -66,8 +66,7 @@ final class TlsMembers implements AutoCloseable {
     }
 
     static void awaitCluster(Starting... members) {
-        await().atMost(TestApplications.LONG)
-            .until(() -> Stream.of(members).allMatch((member) -> member.hub().members().size() == members.length));
+        await().until(() -> Stream.of(members).allMatch((member) -> member.hub().members().size() == members.length));
     }
 
     @Override
@@ -98,14 +97,14 @@ final class TlsMembers implements AutoCloseable {
         }
 
         Starting awaitReady() {
-            await().atMost(TestApplications.LONG).until(this.ready::isDone);
+            await().until(this.ready::isDone);
             this.ready.join();
             return this;
         }
 
         /** Wait until the member reports that its TLS settings block its start. */
         Starting awaitBlocked() {
-            await().atMost(TestApplications.LONG).until(() -> isBlocked() || hasStarted());
+            await().until(() -> isBlocked() || hasStarted());
             return this;
         }
 
@@ -149,7 +148,7 @@ final class TlsMembers implements AutoCloseable {
         }
 
         void close() {
-            await().atMost(TestApplications.LONG).until(() -> {
+            await().until(() -> {
                 this.thread.interrupt();
                 return this.ready.isDone();
             });

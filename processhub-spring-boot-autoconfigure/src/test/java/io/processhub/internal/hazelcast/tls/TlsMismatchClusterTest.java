@@ -15,7 +15,6 @@ import io.processhub.internal.hazelcast.tls.TlsMembers.Starting;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.runtime.TlsStatus;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +68,7 @@ class TlsMismatchClusterTest {
         assertWaiting(late, running, output, "that member uses TLS and this member does not");
         running.close();
         late.awaitReady();
-        await().atMost(TestApplications.LONG).until(() -> late.childStarts() == 1);
+        await().until(() -> late.childStarts() == 1);
     }
 
     @Test
@@ -118,9 +117,8 @@ class TlsMismatchClusterTest {
         List<String[]> settings = List.of(trusted("a"), trusted("b"), foreign("c"));
         List<Starting> all = settings.stream().map(this.members::begin).toList();
         List<List<Boolean>> outcomes = List.of(List.of(true, true, false), List.of(false, false, true));
-        await().atMost(TestApplications.LONG)
-            .until(() -> outcomes.contains(all.stream().map(Starting::hasStarted).toList())
-                    && all.stream().allMatch((member) -> member.hasStarted() || member.isBlocked()));
+        await().until(() -> outcomes.contains(all.stream().map(Starting::hasStarted).toList())
+                && all.stream().allMatch((member) -> member.hasStarted() || member.isBlocked()));
     }
 
     @Test
@@ -139,10 +137,10 @@ class TlsMismatchClusterTest {
         Starting b = this.members
             .start(this.ca.issue("b", Instant.now().minusSeconds(60), expiry).writeTo(this.files.resolve("b"), CHILD));
         TlsMembers.awaitCluster(a, b);
-        await().atMost(TestApplications.LONG).until(() -> Instant.now().isAfter(expiry.plusSeconds(1)));
+        await().until(() -> Instant.now().isAfter(expiry.plusSeconds(1)));
         assertThat(b.health().getStatus()).isEqualTo(Status.UP);
         MemberNode.of(hazelcast(b)).closeConnections((_) -> true, "simulated network failure");
-        await().atMost(TestApplications.LONG).until(() -> b.health().getStatus().equals(Status.OUT_OF_SERVICE));
+        await().until(() -> b.health().getStatus().equals(Status.OUT_OF_SERVICE));
         assertThat(a.health().getStatus()).isEqualTo(Status.UP);
         trusted("b");
         TlsMembers.awaitCluster(a, b);

@@ -14,7 +14,6 @@ import io.processhub.durability.DurableTables;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.store.jdbc.Notes.NoteApi;
 import io.processhub.support.H2Databases;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.Test;
 
@@ -88,10 +87,9 @@ abstract class EntityMigrationContract {
     }
 
     private static void assertChildrenAreIntact(ProcessHubTemplate hub) {
-        await().atMost(TestApplications.LONG)
-            .untilAsserted(() -> assertThat(hub.children()).filteredOn((child) -> !child.isPending())
-                .extracting((child) -> child.key().value())
-                .containsExactlyInAnyOrder("EUR.USD", "flaky:1", "0042", "paused-one"));
+        await().untilAsserted(() -> assertThat(hub.children()).filteredOn((child) -> !child.isPending())
+            .extracting((child) -> child.key().value())
+            .containsExactlyInAnyOrder("EUR.USD", "flaky:1", "0042", "paused-one"));
         hub.children()
             .forEach((child) -> assertThat(hub.client(MonitorApi.class, child.key().value()).log())
                 .startsWith("17982923"));
