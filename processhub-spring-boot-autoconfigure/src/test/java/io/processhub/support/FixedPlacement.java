@@ -33,12 +33,16 @@ public final class FixedPlacement {
     }
 
     /** Restart the sequences, unless they already belong to the given test. */
-    public static synchronized void useFor(String test) {
+    static synchronized void useFor(String test) {
         if (!test.equals(owner)) {
             owner = test;
-            RANGES.setSeed(test.hashCode());
-            IDS.setSeed(test.hashCode());
+            useSeed(test.hashCode());
         }
+    }
+
+    public static void useSeed(long seed) {
+        RANGES.setSeed(seed);
+        IDS.setSeed(seed);
     }
 
     public static String id() {

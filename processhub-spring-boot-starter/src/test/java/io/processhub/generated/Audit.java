@@ -95,9 +95,7 @@ final class Audit {
     synchronized Snapshot read(Instant earliest) {
         if (this.latest.time().isBefore(earliest)) {
             this.latest = await().pollInSameThread()
-                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(100))
-                .dontCatchUncaughtExceptions()
                 .ignoreExceptionsInstanceOf(DataAccessException.class)
                 .until(this::query, (_) -> true);
         }

@@ -59,7 +59,7 @@ final class Database implements AutoCloseable {
     }
 
     private void administer(String sql) {
-        new JdbcTemplate(this.primary.get().database()).execute(sql);
+        this.primary.get().jdbc().execute(sql);
     }
 
     String url() {
@@ -96,7 +96,7 @@ final class Database implements AutoCloseable {
     }
 
     /** Promote the standby without losing a commit. It also serves the later runs. */
-    void switchOver() throws IOException {
+    void switchOver() {
         try (PostgresServer old = this.primary.get()) {
             this.standby.awaitStreaming();
             old.shutDown();

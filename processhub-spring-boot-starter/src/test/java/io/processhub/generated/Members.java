@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.generated.Application.Request;
 import io.processhub.support.JvmCluster;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 
@@ -37,7 +38,7 @@ sealed interface Members extends AutoCloseable {
     record Local(ClusterTestKit kit, Map<Integer, TestMember> members) implements Members {
 
         Local(List<String> properties) {
-            this(ClusterTestKit.of(Application.class).properties(properties.toArray(String[]::new)),
+            this(TestApplications.kit(Application.class).properties(properties.toArray(String[]::new)),
                     new ConcurrentHashMap<>());
         }
 

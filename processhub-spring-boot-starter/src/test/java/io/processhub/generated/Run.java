@@ -20,6 +20,7 @@ import io.processhub.generated.Application.Request;
 import io.processhub.generated.Plan.Access;
 import io.processhub.generated.Plan.Behavior;
 import io.processhub.generated.Plan.Setting;
+import io.processhub.support.FixedPlacement;
 import io.processhub.support.JvmCluster;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.PreviousRelease;
@@ -75,6 +76,7 @@ final class Run implements AutoCloseable {
     Run(Plan plan, AtomicReference<PostgresServer> server) throws IOException {
         this.plan = plan;
         this.random = new Random(plan.seed());
+        FixedPlacement.useSeed(plan.seed());
         String directory = "generated/" + plan.seed();
         Path file = Files.createDirectories(Path.of("target", directory)).resolve("journal").toAbsolutePath();
         this.journal = new Journal(Files.writeString(file, ""));
@@ -102,13 +104,9 @@ final class Run implements AutoCloseable {
                         "test.schedules=" + this.plan.has(Feature.SCHEDULES),
                         "test.own-data-source=" + this.plan.has(Setting.OWN_DATA_SOURCE),
                         "test.idle-timeout=" + (this.plan.has(Setting.SHORT_IDLE_TIMEOUT) ? "200ms" : "10m"),
-                        // The manual names these settings for slow methods, and for
-                        // schedules
-                        // without a quorum.
+                        // The manual names these for slow methods and for schedules.
                         "processhub.calls.blocked-after=1m", "logging.level.io.processhub.HubScheduled=error"));
-        if (!this.plan.isDisruptive()) {
-            properties.add("processhub.lease-duration=5s");
-        }
+        properties.add("processhub.lease-duration=" + (this.plan.isDisruptive() ? "1s" : "5s"));
         if (this.plan.has(Event.PAUSE)) {
             properties.add("processhub.cluster.heartbeat-timeout=" + (this.plan.has(Setting.PRESET) ? "15s" : "5s"));
         }
