@@ -112,8 +112,8 @@ class AlarmLoadClusterTest {
 
             assertThat(waiting).hasSizeGreaterThan(20);
             assertThat(reminder(waiting.getFirst()).isPending()).isTrue();
-            assertThat(health().get("alarms")).asString().contains("1800 s late");
-            assertThat(gauge("alarms.overdue")).isEqualTo(1800);
+            await().untilAsserted(() -> assertThat(health().get("alarms")).asString().contains("1800 s late"));
+            await().untilAsserted(() -> assertThat(gauge("alarms.overdue")).isEqualTo(1800));
         }
         finally {
             this.mail.responds.complete(true);
@@ -130,7 +130,7 @@ class AlarmLoadClusterTest {
         try {
             JdbcTemplate jdbc = new JdbcTemplate(this.member.context().getBean(DataSource.class));
             jdbc.execute(
-                    "insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version, alarm_at) select 'default', concat('@entity/', case x when 3000 then 'bell' else 'reminder' end, '/r', x), 1, 1, x from system_range(1, 3000)");
+                    "insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version, alarm_at) select 'default', concat('@entity/', case x when 300 then 'bell' else 'reminder' end, '/r', x), 1, 1, x from system_range(1, 300)");
             await().until(() -> this.mail.sent.contains("bell"));
         }
         finally {

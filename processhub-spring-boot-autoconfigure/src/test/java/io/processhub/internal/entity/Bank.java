@@ -26,8 +26,7 @@ final class Bank extends JvmCluster {
         super(name, BankMember.class, SIZE, options,
                 Stream.concat(Stream.of("spring.datasource.url=" + postgres.url()), Stream.of(properties)).toList());
         this.postgres = postgres;
-        this.jdbc = new JdbcTemplate(postgres.database());
-        this.jdbc.execute("create table reminded (id text, late_millis bigint)");
+        this.jdbc = postgres.jdbc();
     }
 
     @Override

@@ -2,11 +2,9 @@ package io.processhub.internal.entity;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-import io.processhub.AlarmListener;
 import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.ChildLifecycle;
@@ -29,8 +27,7 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** A member in its own JVM. It uses only API that the previous release also has. */
 @EnableAutoConfiguration
-@Import({ BankMember.Wallet.class, BankMember.CheckpointWallet.class, BankMember.Reminder.class,
-        BankMember.StateWallet.class, BankMember.Mirror.class })
+@Import({ BankMember.Wallet.class, BankMember.StateWallet.class, BankMember.Mirror.class })
 final class BankMember {
 
     private static final LongAdder deactivations = new LongAdder();
@@ -58,7 +55,7 @@ final class BankMember {
     @HubProcess(value = "wallet", idleTimeout = "${bank.idle}")
     static class Wallet implements WalletApi, Handover<Balance>, ChildLifecycle {
 
-        final ChildContext<Void> child;
+        private final ChildContext<Void> child;
 
         private Balance balance = new Balance(0, 0);
 
@@ -69,12 +66,8 @@ final class BankMember {
         @Override
         public Balance deposit(long cents) {
             this.balance = new Balance(this.balance.deposits() + 1, this.balance.cents() + cents);
-            store(this.balance);
+            this.child.save(this.balance);
             return this.balance;
-        }
-
-        void store(Balance next) {
-            this.child.save(next);
         }
 
         @Override
@@ -95,21 +88,6 @@ final class BankMember {
         @Override
         public void onDeactivate() {
             deactivations.increment();
-        }
-
-    }
-
-    /** The same wallet with {@code checkpoint} instead of {@code save}. */
-    @HubProcess(value = "checkpoint-wallet", idleTimeout = "10m")
-    static class CheckpointWallet extends Wallet {
-
-        CheckpointWallet(ChildContext<Void> child) {
-            super(child);
-        }
-
-        @Override
-        void store(Balance next) {
-            this.child.checkpoint(next);
         }
 
     }
@@ -158,29 +136,6 @@ final class BankMember {
 
     }
 
-    interface ReminderApi {
-
-        void remindAt(long millis);
-
-    }
-
-    /** Records each alarm outside the hub, so that checking it activates nothing. */
-    @HubProcess(value = "reminder", idleTimeout = "${bank.idle}")
-    record Reminder(ChildContext<Void> child, JdbcTemplate jdbc) implements ReminderApi, AlarmListener {
-
-        @Override
-        public void remindAt(long millis) {
-            this.child.setAlarm(Instant.ofEpochMilli(millis));
-        }
-
-        @Override
-        public void onAlarm() {
-            this.jdbc.update("insert into reminded values (?, ?)", this.child.key().value(),
-                    System.currentTimeMillis() - this.child.alarm().orElseThrow().toEpochMilli());
-        }
-
-    }
-
     /** Records each run outside the hub. Each bean of this class is one schedule. */
     record Ticker(JdbcTemplate jdbc) {
 
@@ -208,36 +163,22 @@ final class BankMember {
 
     private static String execute(String[] words, ConfigurableApplicationContext context) {
         ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
-        switch (words[0]) {
-            case "deposit" -> {
-                return text(
+        return switch (words[0]) {
+            case "deposit" -> text(
                         hub.entity(WalletApi.class, words[2], CallOptions.idempotent(words[3]).withEntityType(words[1]))
                             .deposit(Long.parseLong(words[4])));
-            }
-            case "balance" -> {
-                return text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1]))
+            case "balance" -> text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1]))
                     .balance());
-            }
-            case "mirror" -> {
-                return text(hub.entity(MirrorApi.class, words[1]).add(new Balance(0, 0)));
-            }
-            case "library" -> {
-                return ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toString();
-            }
-            case "deactivations" -> {
-                return deactivations.toString();
-            }
-            case "active" -> {
-                return String.valueOf(context.getBean(LocalHub.class).activeEntities());
-            }
+            case "mirror" -> text(hub.entity(MirrorApi.class, words[1]).add(new Balance(0, 0)));
+            case "library" -> ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toString();
+            case "deactivations" -> deactivations.toString();
+            case "active" -> String.valueOf(context.getBean(LocalHub.class).activeEntities());
             case "heap" -> {
                 System.gc();
-                return String.valueOf(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+                yield String.valueOf(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
             }
-            case "remind" -> hub.entity(ReminderApi.class, words[1]).remindAt(Long.parseLong(words[2]));
             default -> throw new IllegalArgumentException(words[0]);
-        }
-        return "ok";
+        };
     }
 
     private static String text(Balance balance) {

@@ -173,7 +173,7 @@ class EntityClusterTest {
     void passivatedEntityLeavesNoRecordAndAnEmptyOneNoRow() {
         assertThat(entity("wallet").balance()).isZero();
         passivate("wallet");
-        assertThat(rows("ENTITY")).isZero();
+        await().untilAsserted(() -> assertThat(rows("ENTITY")).isZero());
         soon().untilAsserted(() -> this.cluster.members()
             .forEach((member) -> member.bean(LocalHub.class)
                 .registry()

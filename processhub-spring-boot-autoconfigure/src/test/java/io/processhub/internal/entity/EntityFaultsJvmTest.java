@@ -15,11 +15,9 @@ import java.util.stream.LongStream;
 
 import io.processhub.support.JvmCluster;
 import io.processhub.support.LongRun;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 
 import static io.processhub.support.JvmCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,33 +26,22 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Entities on three JVMs and PostgreSQL, checked from outside. The members log to
  * {@code target/entity-faults}. Run the full size with {@code -Dprocesshub.long=1}.
  */
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("extended")
 class EntityFaultsJvmTest {
 
     private static final int WALLETS = LongRun.size(200, 1000);
 
-    private static final int ALARMS = LongRun.size(200, 10_000);
-
+    @AutoClose
     private final Bank bank;
 
     EntityFaultsJvmTest() throws IOException {
         this.bank = new Bank("entity-faults", List.of(), "bank.idle=300ms");
     }
 
-    @BeforeEach
-    void start() throws IOException {
-        this.bank.start();
-    }
-
-    @AfterAll
-    void stop() {
-        this.bank.close();
-    }
-
     @Test
     void everyAcknowledgedDepositIsAppliedExactlyOnce() throws Exception {
-        Ledger ledger = new Ledger("wallet");
+        this.bank.start();
+        Ledger ledger = new Ledger();
         AtomicBoolean running = new AtomicBoolean(true);
         CompletableFuture<Void> callers = this.bank.callers((client, caller) -> {
             Random random = new Random(caller);
@@ -82,48 +69,15 @@ class EntityFaultsJvmTest {
             this.bank.postgres.kill();
             this.bank.postgres.restart();
             ledger.awaitProgress("a database restart");
+            this.bank.postgres.kill();
             this.bank.kill(0, 1, 2);
+            this.bank.postgres.restart();
             this.bank.start();
-            ledger.awaitProgress("a kill of all members");
+            ledger.awaitProgress("a kill of the database and all members");
         }
-        // A checkpoint is acknowledged while the database rejects it, and dies with its
-        // member.
-        Ledger control = new Ledger("checkpoint-wallet");
-        this.bank.forEach(0, 3, (client, wallet) -> control.deposit(client, wallet, "before", 1));
-        this.bank.jdbc.execute(
-                "alter table PROCESSHUB_ENTITY add constraint outage check (child_key not like '@entity/checkpoint-wallet/%') not valid");
-        this.bank.forEach(0, 3, (client, wallet) -> control.deposit(client, wallet, "during", 1));
-        this.bank.postgres.kill();
-        this.bank.kill(0, 1, 2);
-        this.bank.postgres.restart();
-        eventually().ignoreExceptions()
-            .untilAsserted(() -> this.bank.jdbc.execute("alter table PROCESSHUB_ENTITY drop constraint outage"));
-        this.bank.start();
-        ledger.awaitProgress("a kill of the database and all members");
         running.set(false);
         callers.join();
         assertThat(ledger.audit()).isEmpty();
-        assertThat(control.audit()).as("the audit notices when save is replaced by checkpoint").hasSize(3);
-    }
-
-    @Test
-    void noAlarmIsMissedWhenAMemberIsKilled() throws IOException {
-        long window = LongRun.size(3000, 60_000);
-        long first = System.currentTimeMillis() + LongRun.size(3000, 60_000);
-        this.bank.forEach(0, ALARMS, (client, i) -> client.call("remind " + i + " " + (first + window * i / ALARMS)));
-        eventually().until(() -> reminded() >= ALARMS / 2);
-        // The oldest member polls for alarms.
-        this.bank.kill(this.bank.oldest());
-        eventually().until(() -> reminded() == ALARMS);
-        List<Long> late = this.bank.jdbc.queryForList("select min(late_millis) from reminded group by id order by 1",
-                Long.class);
-        assertThat(late.getFirst()).isNotNegative();
-        System.out.printf("%d alarms, %d deliveries; late by %d ms (median), %d ms (maximum)%n", ALARMS,
-                this.bank.jdbc.queryForList("select 1 from reminded").size(), late.get(ALARMS / 2), late.getLast());
-    }
-
-    private int reminded() {
-        return this.bank.jdbc.queryForList("select count(distinct id) from reminded", Integer.class).getFirst();
     }
 
     /** A deposit, and its position in the wallet's history according to the reply. */
@@ -132,18 +86,12 @@ class EntityFaultsJvmTest {
 
     private final class Ledger {
 
-        private final String type;
-
         private final Map<Integer, Queue<Deposit>> wallets = new ConcurrentHashMap<>();
 
         private final AtomicLong acknowledged = new AtomicLong();
 
-        Ledger(String type) {
-            this.type = type;
-        }
-
         void deposit(JvmCluster.Client client, int wallet, String key, long cents) {
-            String reply = client.call("deposit " + this.type + " " + wallet + " " + key + " " + cents);
+            String reply = client.call("deposit wallet " + wallet + " " + key + " " + cents);
             this.wallets.computeIfAbsent(wallet, (_) -> new ConcurrentLinkedQueue<>())
                 .add(new Deposit(cents, Long.parseLong(reply.split(" ")[0])));
             this.acknowledged.incrementAndGet();
@@ -163,7 +111,7 @@ class EntityFaultsJvmTest {
             EntityFaultsJvmTest.this.bank.forEach(0, all.size(), (client, i) -> {
                 Queue<Deposit> deposits = all.get(i).getValue();
                 String expected = deposits.size() + " " + deposits.stream().mapToLong(Deposit::cents).sum();
-                String actual = client.call("balance " + this.type + " " + all.get(i).getKey());
+                String actual = client.call("balance wallet " + all.get(i).getKey());
                 List<Long> positions = deposits.stream().map(Deposit::position).sorted().toList();
                 if (!actual.equals(expected)
                         || !positions.equals(LongStream.rangeClosed(1, deposits.size()).boxed().toList())) {

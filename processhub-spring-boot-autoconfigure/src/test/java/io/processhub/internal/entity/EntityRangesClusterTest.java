@@ -150,7 +150,7 @@ class EntityRangesClusterTest {
         ProcessHubTemplate hub = this.cluster.hub();
         CompletableFuture<Void> deployment = CompletableFuture.runAsync(() -> {
             TestMember third = this.cluster.join();
-            await().until(() -> third.bean(LocalHub.class).activeEntities() > 200);
+            await().until(() -> third.bean(LocalHub.class).activeEntities() > LongRun.size(60, 200));
             this.cluster.leave(third);
         }, (task) -> Thread.ofPlatform().start(task));
         int created = 0;

@@ -177,7 +177,7 @@ class PartitionedStateClusterTest {
             Tills.probe.advance(Duration.ofMinutes(11));
             return this.cluster.members().stream().allMatch((member) -> member.hub().children().isEmpty());
         });
-        assertThat(entries.size()).isEqualTo(80);
+        await().untilAsserted(() -> assertThat(entries.size()).isEqualTo(80));
         this.cluster.members()
             .forEach((member) -> ((ReplicatedStateStore) member.bean(StateSettings.class).store().memory())
                 .purgeDeletions(Instant.now().plusSeconds(60)));

@@ -72,6 +72,7 @@ class RenamedTypeClusterTest {
 
     private static final String ID = "Zoë/@entity/wallet/42";
 
+    @Tag("long")
     @Test
     void h2() {
         rename(H2Databases.url(), "H2");
@@ -92,6 +93,7 @@ class RenamedTypeClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void mariaDb() {
         try (TestDatabase server = TestDatabase.mariaDb()) {

@@ -1,6 +1,5 @@
 package io.processhub.internal.entity;
 
-import java.time.Duration;
 import java.util.List;
 
 import io.processhub.support.JvmCluster;
@@ -36,7 +35,7 @@ class ResumedMemberJvmTest {
     private static void deposit(JvmCluster cluster, int member, int round) {
         for (int wallet = 0; wallet < WALLETS; wallet++) {
             String command = "deposit wallet " + wallet + " key-" + round + " 1";
-            assertThat(await().pollDelay(Duration.ZERO)
+            assertThat(await()
                 .until(() -> cluster.sendAndWait(member, command),
                         (reply) -> reply != null && !reply.startsWith("error")))
                 .isEqualTo(round + " " + round);

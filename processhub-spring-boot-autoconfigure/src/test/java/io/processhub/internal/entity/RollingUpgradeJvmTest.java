@@ -52,11 +52,11 @@ class RollingUpgradeJvmTest {
             AtomicBoolean running = new AtomicBoolean(true);
             CompletableFuture<Void> callers = bank.callers((client, caller) -> deposit(client, caller, running));
             awaitProgress(callers);
-            // All members are upgraded and then rolled
-            // back. The short form rolls back only one.
+            // The short form rolls back in the middle of the upgrade, and the long form also after it.
             List<Map.Entry<Integer, Path>> steps = List.of(Map.entry(0, current), Map.entry(1, current),
-                    Map.entry(2, current), Map.entry(1, released), Map.entry(0, released), Map.entry(2, released));
-            for (Map.Entry<Integer, Path> step : steps.subList(0, LongRun.size(4, steps.size()))) {
+                    Map.entry(0, released), Map.entry(2, current), Map.entry(0, current), Map.entry(1, released),
+                    Map.entry(0, released), Map.entry(2, released));
+            for (Map.Entry<Integer, Path> step : steps.subList(0, LongRun.size(3, steps.size()))) {
                 bank.stop(step.getKey());
                 bank.useClassPath(classPaths.get(step.getValue()));
                 bank.start();

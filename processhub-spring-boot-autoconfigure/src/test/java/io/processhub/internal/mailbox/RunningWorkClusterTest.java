@@ -150,8 +150,8 @@ class RunningWorkClusterTest {
         }, Thread.ofVirtual()::start);
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void aScheduledRunOutlastsItsGracePeriodAtShutdown() {
         ProcessHubTemplate member = this.cluster.startHub(Scheduling.class, "run.time=" + LongRun.size(17, 40) + "s");
         await().until(() -> !begun.isEmpty());
@@ -244,6 +244,9 @@ class RunningWorkClusterTest {
     @Test
     void anEntityIsNotPassivatedBeforeItsFutureCompletes() {
         ProcessHubTemplate hub = this.cluster.startHub(Jobs.class);
+        // The first activation can take longer than the timeout below.
+        hub.entity(BriefApi.class, "busy").begin("first", Duration.ZERO).join();
+        begun.clear();
         CompletableFuture<?> reply = hub
             .entity(BriefApi.class, "busy", CallOptions.defaults().withTimeout(Duration.ofMillis(700)))
             .begin("future", Duration.ofHours(1));

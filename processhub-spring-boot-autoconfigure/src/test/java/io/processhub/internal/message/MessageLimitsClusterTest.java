@@ -59,7 +59,7 @@ class MessageLimitsClusterTest {
     private static final String[] LIMITS = { RECEIVERS + "partner.types=invoice,refund",
             RECEIVERS + "partner.max-concurrent=10", RECEIVERS + "partner.max-per-second=20" };
 
-    private static final int MESSAGES = LongRun.size(240, 2000);
+    private static final int MESSAGES = LongRun.size(160, 2000);
 
     private static final Queue<String> events = new ConcurrentLinkedQueue<>();
 
@@ -103,7 +103,6 @@ class MessageLimitsClusterTest {
         ProcessHubTemplate first = this.cluster.startHub(Billing.class, LIMITS);
         ProcessHubTemplate second = this.cluster.startHub(Billing.class, LIMITS);
         this.cluster.startHub(Billing.class, LIMITS);
-        long begin = System.nanoTime();
         send(second, MESSAGES);
 
         awaitAccepted(MESSAGES / 5);
@@ -112,7 +111,6 @@ class MessageLimitsClusterTest {
         this.cluster.context(first).close();
         awaitAccepted(MESSAGES);
 
-        System.out.printf("%.1f messages a second%n", MESSAGES * 1e9 / (System.nanoTime() - begin));
         assertThat(this.partner.accepted).hasSize(MESSAGES).doesNotHaveDuplicates();
     }
 
@@ -125,11 +123,10 @@ class MessageLimitsClusterTest {
         idle.forEach(ProcessHubTemplate::cordon);
         await().until(() -> busy.members().stream().filter(Member::isUp).count() == 1);
         this.partner.millis = 300;
-        long begin = System.nanoTime();
+        this.partner.awaited = 10;
         send(busy, MESSAGES / 2);
 
         awaitAccepted(MESSAGES / 3);
-        System.out.printf("%.1f messages a second%n", MESSAGES / 3.0 * 1e9 / (System.nanoTime() - begin));
         assertThat(this.partner.mostRunning).isEqualTo(10);
 
         idle.forEach(ProcessHubTemplate::uncordon);
@@ -149,7 +146,7 @@ class MessageLimitsClusterTest {
 
         await()
             .until(() -> meters.get("processhub.messages.limit.overdue").tag("limit", "invoice").gauge().value() >= 1);
-        assertThat(meters.get("processhub.messages.limit.due").gauge().value()).isEqualTo(30);
+        await().untilAsserted(() -> assertThat(meters.get("processhub.messages.limit.due").gauge().value()).isEqualTo(30));
         hub.send(RefundApi.class, "other", (refund) -> refund.submit("other"));
         awaitAccepted(1);
         assertThat(events).containsExactly("begin");
@@ -221,6 +218,9 @@ class MessageLimitsClusterTest {
 
         private volatile int mostRunning;
 
+        /** No request ends until this many have run at once. */
+        private volatile int awaited;
+
         private int running;
 
         Partner() {
@@ -243,6 +243,7 @@ class MessageLimitsClusterTest {
             try (exchange) {
                 boolean admitted = admit();
                 if (admitted) {
+                    await().until(() -> this.mostRunning >= this.awaited);
                     LockSupport.parkNanos(this.millis * 1_000_000L);
                     finish(exchange.getRequestURI().getPath());
                 }

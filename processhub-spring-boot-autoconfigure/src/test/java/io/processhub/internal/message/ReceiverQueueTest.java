@@ -1,5 +1,6 @@
 package io.processhub.internal.message;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -48,7 +49,7 @@ class ReceiverQueueTest {
         keys("a-remote", 100).forEach(this.queue::addFresh);
         this.queue.addToBacklog(ChildKey.of("b"));
         this.queue.addFresh(ChildKey.of("a9999"));
-        await().untilAsserted(() -> assertThat(this.turns).hasSize(22).contains("a0", "a3", "b", "a9999"));
+        await().during(Duration.ofMillis(100)).untilAsserted(() -> assertThat(this.turns).hasSize(22).contains("a0", "a3", "b", "a9999"));
     }
 
     @Test
@@ -65,9 +66,9 @@ class ReceiverQueueTest {
         this.queue.addToBacklog(ChildKey.of("a"));
         await().until(() -> this.turns.size() == 1);
         Stream.of("a", "a", "a", "b").map(ChildKey::of).forEach(this.queue::addFresh);
-        await().untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b"));
+        await().during(Duration.ofMillis(100)).untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b"));
         this.completions.release(100);
-        await().untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b", "a"));
+        await().during(Duration.ofMillis(100)).untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b", "a"));
     }
 
 }

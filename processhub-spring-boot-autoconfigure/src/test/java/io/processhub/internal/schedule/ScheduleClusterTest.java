@@ -49,7 +49,7 @@ class ScheduleClusterTest {
 
     @AutoClose
     private final ClusterTestKit cluster = TestApplications.kit(Application.class)
-        .properties("spring.main.web-application-type=none");
+        .properties("processhub.durability.cluster-settle=100ms");
 
     @BeforeEach
     void reset() {
@@ -78,18 +78,17 @@ class ScheduleClusterTest {
     }
 
     @Tag("extended")
-    @ParameterizedTest
-    @CsvSource({ "2027-03-27T23:00:00Z, 01:00, 03-29T00:30", "2027-10-30T23:00:00Z, 00:30, 11-01T01:30" })
-    void nightlyJobRunsOnceWhenDaylightSavingTimeChanges(String start, String run, String next) {
-        jobs = new Jobs(start);
+    @Test
+    void nightlyJobRunsOnceWhenDaylightSavingTimeChanges() {
+        jobs = new Jobs("2027-03-27T23:00:00Z");
         this.cluster.properties("cron=0 30 2 * * *").start(1);
-        awaitNext("job", run);
+        awaitNext("job", "01:00");
         for (int step = 0; step < 8; step++) {
             advance(1800);
             await().until(() -> jobs.clock.instant().isBefore(Jobs.status(this.cluster.hub(), "job").nextRun()));
         }
-        awaitNext("job", next);
-        assertThat(jobs.times("job")).containsExactly(run);
+        awaitNext("job", "03-29T00:30");
+        assertThat(jobs.times("job")).containsExactly("01:00");
     }
 
     @Tag("extended")
@@ -105,12 +104,16 @@ class ScheduleClusterTest {
         // For this member, 12:01 is still in the future.
         moveTo(behind);
         advance(25);
-        awaitNext("job", "12:02");
+        assertNoFurtherRun();
         advance(40);
         // For this member, 12:02 has already passed.
         moveTo(correct);
         awaitNext("job", "12:03");
         assertThat(jobs.times("job")).containsExactly("12:01", "12:02");
+    }
+
+    private static void assertNoFurtherRun() {
+        await().during(Duration.ofMillis(500)).until(() -> jobs.executions.size() == 1);
     }
 
     private void moveTo(TestMember member) {
@@ -342,6 +345,7 @@ class ScheduleClusterTest {
         awaitNext("job", "12:02");
         this.cluster.kill(this.cluster.awaitRunning(JOB));
         awaitNext("job", "12:02");
+        assertNoFurtherRun();
         advance(60);
         awaitNext("job", "12:03");
         assertThat(jobs.times("job")).containsExactly("12:01", "12:02");

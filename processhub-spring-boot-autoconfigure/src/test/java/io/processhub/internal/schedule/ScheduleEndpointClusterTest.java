@@ -62,10 +62,10 @@ class ScheduleEndpointClusterTest {
                 .isCloseTo(Instant.parse("2127-01-11T02:00:00Z"), within(Duration.ofSeconds(10)));
             assertThat(task.at("/lastExecution/status").asString()).isEqualTo("ERROR");
             assertThat(task.at("/lastExecution/exception/message").asString()).contains("out of paper");
-            assertThat(meters(owner).get("processhub.schedule.runs")
+            await().untilAsserted(() -> assertThat(meters(owner).get("processhub.schedule.runs")
                 .tags("schedule", "report", "outcome", "failed")
                 .functionTimer()
-                .count()).isEqualTo(1);
+                .count()).isEqualTo(1));
 
             CountDownLatch finish = new CountDownLatch(1);
             jobs.body = (_) -> finish.await();

@@ -72,7 +72,7 @@ class ChildSourcesClusterTest {
             awaitChildren(cluster, 12);
             IntStream.range(0, 7).forEach((i) -> TABLE.remove("row-" + i));
             awaitChildren(cluster, 5);
-            assertThat(healthDetails(cluster)).doesNotContainKey("sources");
+            await().untilAsserted(() -> assertThat(healthDetails(cluster)).doesNotContainKey("sources"));
         }
     }
 

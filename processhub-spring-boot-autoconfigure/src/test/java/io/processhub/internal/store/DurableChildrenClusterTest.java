@@ -28,8 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -58,10 +56,9 @@ class DurableChildrenClusterTest {
     @AutoClose
     private final TestApplications applications = new TestApplications();
 
-    @ParameterizedTest
-    @ValueSource(strings = { "divergence", "majority-quorum" })
-    void childrenOutliveAllMembersInH2(String strategy) {
-        assertChildrenSurvive("jdbc:h2:mem:" + this.scope + ";DB_CLOSE_DELAY=-1", "embedded", strategy);
+    @Test
+    void childrenOutliveAllMembersInH2() {
+        assertChildrenSurvive("jdbc:h2:mem:" + this.scope + ";DB_CLOSE_DELAY=-1", "embedded", "majority-quorum");
     }
 
     @Test

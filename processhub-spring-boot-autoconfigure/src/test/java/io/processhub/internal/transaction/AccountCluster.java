@@ -42,7 +42,7 @@ public final class AccountCluster implements AutoCloseable {
             .clock(this.clock)
             .properties("spring.datasource.url=" + url, "spring.datasource.hikari.maximum-pool-size=4",
                     "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
-                    "processhub.messages.max-attempts=3", "processhub.messages.max-backlog=700")
+                    "processhub.durability.cluster-settle=100ms", "processhub.messages.max-attempts=3", "processhub.messages.max-backlog=700")
             .properties(properties)
             .start(2);
         jdbc().execute(
@@ -83,7 +83,7 @@ public final class AccountCluster implements AutoCloseable {
 
     /** Advance the clock until a condition holds, so that retries fall due. */
     public void advanceUntil(Callable<Boolean> condition) {
-        await().until(() -> {
+        await().pollInterval(Duration.ofMillis(100)).until(() -> {
             this.clock.advance(Duration.ofSeconds(1));
             return condition.call();
         });

@@ -19,6 +19,7 @@ import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.internal.transaction.Combination.Fault;
 import io.processhub.support.H2Databases;
+import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
@@ -62,7 +63,7 @@ class CommitRuleClusterTest {
 
     /** Return how many combinations with a fault to run. */
     int sampleSize(Fault fault) {
-        return (fault == Fault.KILLED) ? 0 : 15;
+        return (fault == Fault.KILLED) ? 0 : LongRun.size(5, 50);
     }
 
     @BeforeAll

@@ -33,9 +33,9 @@ import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MariaDbServer;
-import io.processhub.support.MySqlServer;
 import io.processhub.support.PgBouncer;
 import io.processhub.support.PostgresServer;
+import io.processhub.support.TestDatabase;
 import io.processhub.test.FreePorts;
 import io.processhub.test.TestMember;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +71,8 @@ class DatabaseFailoverClusterTest {
     private static final String TIME_LIMIT = "processhub.durability.time-limit=3s";
 
     private static final String POOL = "spring.datasource.hikari.maximum-pool-size=8";
+
+    private static final String VALIDATION = "spring.datasource.hikari.validation-timeout=500";
 
     /** The statement of the manual. */
     private static final String REPAIR = "select setval(pg_get_serial_sequence('PROCESSHUB_MESSAGE', 'seq'), max(seq)) from PROCESSHUB_MESSAGE;";
@@ -137,11 +139,12 @@ class DatabaseFailoverClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void mariaDbIsRestoredAndLosesConnections() throws Throwable {
         try (MariaDbServer server = MariaDbServer.startOrSkip();
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(server.url());
-                AccountCluster cluster = new AccountCluster(endpoint.url())) {
+                AccountCluster cluster = new AccountCluster(endpoint.url(), TIME_LIMIT, VALIDATION)) {
             assertWholeCommitsAreLost(cluster, server::backUp, server::restore);
             assertDeadConnectionsEnd(cluster, "sleep", endpoint, () -> endpoint.switchTo(server.url()));
         }
@@ -154,7 +157,7 @@ class DatabaseFailoverClusterTest {
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(primary.url());
                 AccountCluster cluster = new AccountCluster(endpoint.url() + IDLE_TIMEOUT,
                         List.of(Accounts.class, Job.class), TIME_LIMIT, POOL,
-                        "spring.datasource.hikari.validation-timeout=500")) {
+                        VALIDATION)) {
             assertSlowPartnersAreAwaited(cluster);
             assertThat(output).doesNotContain(CLOSING);
 
@@ -169,9 +172,7 @@ class DatabaseFailoverClusterTest {
     @Test
     @Tag("long")
     void slowPartnersAreAwaitedWithoutAnIdleTimeoutAndOnOtherDatabases() throws Exception {
-        try (PostgresServer postgres = PostgresServer.startOrSkip();
-                MariaDbServer mariaDb = MariaDbServer.startOrSkip();
-                MySqlServer mySql = MySqlServer.startOrSkip()) {
+        try (TestDatabase postgres = TestDatabase.postgres(); TestDatabase mariaDb = TestDatabase.mariaDb(); TestDatabase mySql = TestDatabase.mySql()) {
             for (String url : List.of(postgres.url(), mariaDb.url(), mySql.url())) {
                 try (AccountCluster cluster = new AccountCluster(url, List.of(Accounts.class, Job.class), TIME_LIMIT,
                         POOL)) {
@@ -200,7 +201,7 @@ class DatabaseFailoverClusterTest {
     /** The server is healthy, and has a session that is not in a transaction. */
     @Test
     void transactionEndsIfOnlyItsConnectionIsLost(CapturedOutput output) throws Exception {
-        try (PostgresServer server = PostgresServer.startOrSkip();
+        try (TestDatabase server = TestDatabase.postgres();
                 DatabaseEndpoint network = new DatabaseEndpoint(server.url());
                 AccountCluster cluster = new AccountCluster(server.url(), TIME_LIMIT);
                 SingleConnectionDataSource own = new SingleConnectionDataSource(network.url() + IDLE_TIMEOUT, true)) {

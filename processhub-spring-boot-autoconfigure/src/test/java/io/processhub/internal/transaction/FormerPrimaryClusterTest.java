@@ -24,6 +24,7 @@ import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MariaDbServer;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AfterEach;
@@ -58,10 +59,12 @@ class FormerPrimaryClusterTest {
 
     private static final int CHILDREN = 12;
 
+    private static final String SHORT_SILENCE = "processhub.cluster.silence-timeout=4s";
+
     private static final Duration OUTAGE_AFTER_STOP = Duration.ofSeconds(5);
 
     private final ClusterTestKit kit = TestApplications.kit(Accounts.class)
-        .properties("processhub.preset=database", "processhub.cluster.silence-timeout=10s",
+        .properties("processhub.preset=database", "processhub.cluster.silence-timeout=10s", "processhub.lease-duration=1s",
                 "processhub.cluster.join.mode=database", "processhub.durability.initialize-schema=always",
                 "spring.datasource.hikari.minimum-idle=0", "logging.level.io.processhub=info");
 
@@ -90,6 +93,7 @@ class FormerPrimaryClusterTest {
     void membersThatAreCutOffWithAPostgresPrimaryStop(int members, int isolated) throws IOException {
         PostgresServer primary = use(PostgresServer.startOrSkip());
         PostgresServer standby = use(primary.startReplica(true));
+        this.kit.properties(SHORT_SILENCE);
         start(primary.url(), members);
         standby.promote();
         JdbcTemplate former = new JdbcTemplate(primary.database());
@@ -103,10 +107,12 @@ class FormerPrimaryClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aMemberThatIsCutOffWithAReadOnlyMariaDbPrimaryStops() throws IOException {
         MariaDbServer primary = use(MariaDbServer.startOrSkip("--log-bin", "--server-id=2"));
         MariaDbServer replica = use(primary.startReplica());
+        this.kit.properties(SHORT_SILENCE);
         start(primary.unprivilegedUrl(), 2);
         replica.takeOverFrom(primary);
         assertOnlyOneSideContinues(1, replica.url(), () -> {
@@ -171,7 +177,7 @@ class FormerPrimaryClusterTest {
      */
     @Test
     void aMemberThatStopsWhileTheDatabaseIsAwayDelaysNoOtherChildren() throws Exception {
-        PostgresServer primary = use(PostgresServer.startOrSkip());
+        TestDatabase primary = use(TestDatabase.postgres());
         this.kit.properties("processhub.shutdown-timeout=4s");
         start(primary.url(), 3);
         TestMember leaving = this.kit.awaitRunning("c0");

@@ -71,15 +71,10 @@ abstract class MessageContract {
         return this.receiver.message((a) -> a.add(amount));
     }
 
-    private List<String> stored(Handle child) {
-        return this.cluster.jdbc()
-            .queryForList("select status from PROCESSHUB_MESSAGE where receiver = ?", String.class, child.id());
-    }
-
     private void drain(Handle child) {
-        await().until(() -> {
+        await().pollInterval(Duration.ofMillis(100)).until(() -> {
             this.cluster.clock().advance(Duration.ofSeconds(10));
-            return !stored(child).contains("PENDING");
+            return !child.inbox().contains("PENDING");
         });
     }
 
@@ -102,7 +97,7 @@ abstract class MessageContract {
         from.move();
         from.call().transactional(script((a) -> LongStream.range(30, 60).forEach((i) -> a.hub().send(deposit(i)))));
         this.receiver.move();
-        drain(this.receiver);
+        await().until(() -> this.receiver.inbox().isEmpty());
         this.receiver.assertState(LongStream.range(0, 60).boxed().toArray(Long[]::new));
     }
 
@@ -158,7 +153,7 @@ abstract class MessageContract {
         drain(this.receiver);
         this.receiver.assertState(1L, 2L);
         assertThat(attempts).hasValue(3);
-        assertThat(stored(this.receiver)).containsExactly("DEAD");
+        assertThat(this.receiver.inbox()).containsExactly("DEAD");
         MessageStore store = this.cluster.bean(LocalHub.class).messages().requireDatabase().messages();
         assertThat(store.backlog(this.cluster.clock().millis()).dead()).isPositive();
         assertThat(store.list(StoredMessage.Status.DEAD, "0-0", 100).messages())
@@ -179,7 +174,7 @@ abstract class MessageContract {
             })));
         this.sender.awaitState(1L, 5L);
         this.receiver.assertState();
-        assertThat(stored(this.receiver)).containsExactly("COMPENSATED");
+        assertThat(this.receiver.inbox()).containsExactly("COMPENSATED");
     }
 
     @Test
@@ -236,10 +231,13 @@ abstract class MessageContract {
             .forEach((row) -> operations.discard((String) row.get("id"), (String) row.get("slot")));
     }
 
-    private void withdraw(String how, Handle to) {
+    private void withdraw(String how, Handle to, boolean idle) {
         switch (how) {
-            case "replace" ->
-                Stream.of(-2L, 2L).forEach((amount) -> this.hub.send(to.message((a) -> a.insert(amount)).named("n")));
+            case "replace" -> {
+                // An idle receiver would run the first replacement if it were due.
+                this.hub.send(to.message((a) -> a.insert(-2)).named("n").after(idle ? Duration.ofDays(1) : Duration.ZERO));
+                this.hub.send(to.message((a) -> a.insert(2)).named("n"));
+            }
             case "cancel" -> this.hub.cancelMessage(to.id(), "n");
             default -> discard(to);
         }
@@ -269,7 +267,7 @@ abstract class MessageContract {
                 a.insert(1);
                 a.hub().send(witness.message((w) -> w.add(1)));
             });
-            withdraw(how, to);
+            withdraw(how, to, false);
             gate.complete(true);
             awaitEarlierMessages(to);
             assertThat(epoch(to)).as("epoch after %s", how).isEqualTo(epoch);
@@ -299,14 +297,14 @@ abstract class MessageContract {
                     .queryForList("select 1 from PROCESSHUB_MESSAGE where receiver = ? and attempts = 1", to.id())
                     .isEmpty());
             }
-            withdraw(how, to);
+            withdraw(how, to, phase.equals("between retries"));
             gate.complete(true);
             // The clock stands still, so a retry that is left would hold back this
             // thread.
             awaitEarlierMessages(to);
             assertThat(attempts).as(phase).hasValue(1);
             assertThat(to.rows()).as(phase).isEqualTo(how.equals("replace") ? List.of(2L) : List.of());
-            assertThat(stored(to)).as(phase).doesNotContain("DEAD", "COMPENSATED");
+            assertThat(to.inbox()).as(phase).doesNotContain("DEAD", "COMPENSATED");
         }
     }
 
@@ -358,7 +356,7 @@ abstract class MessageContract {
         enqueue(() -> holder.send(named ? message.named("n") : message));
         CompletableFuture<List<Long>> behind = new CompletableFuture<>();
         enqueue(() -> callReceiver((_) -> behind.complete(this.receiver.rows())));
-        withdraw(how, this.receiver);
+        withdraw(how, this.receiver, false);
         this.cluster.clock().advance(Duration.ofSeconds(1));
         first.complete(true);
         assertThat(await().until(() -> behind.getNow(null), Objects::nonNull))
@@ -378,7 +376,7 @@ abstract class MessageContract {
         });
         gate.complete(true);
         this.receiver.awaitState(1L, 2L, 3L);
-        await().until(() -> stored(this.receiver).isEmpty());
+        await().until(() -> this.receiver.inbox().isEmpty());
     }
 
     @Test
@@ -530,7 +528,7 @@ abstract class MessageContract {
                 .withMessageContaining(cause));
         assertThatThrownBy(() -> this.cluster.create("memory").call().plain(script((a) -> a.hub().send(deposit(1)))))
             .hasMessageContaining("processhub.durability.store");
-        assertThat(stored(this.receiver)).isEmpty();
+        assertThat(this.receiver.inbox()).isEmpty();
     }
 
     @Test
@@ -542,7 +540,7 @@ abstract class MessageContract {
                 assertThat(amount).isEqualTo(2);
             }).onFailure(deposit(-1)));
         }
-        await().until(() -> stored(to).equals(List.of("DEAD")));
+        await().until(() -> to.inbox().equals(List.of("DEAD")));
         assertThat(to.rows()).containsExactly(1L, 2L);
         drain(this.receiver);
         this.receiver.assertState();

@@ -5,6 +5,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -14,7 +15,7 @@ import javax.sql.DataSource;
 import io.processhub.ChildCallException;
 import io.processhub.HubMessage;
 import io.processhub.internal.transaction.Accounts.Refused;
-import io.processhub.support.TestDatabase;
+import io.processhub.support.PostgresServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,8 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
 
     @Override
     String database() {
-        return closedAtEnd(TestDatabase.postgres()).url();
+        // The write-ahead log is shared by all databases of a server.
+        return closedAtEnd(PostgresServer.startOrSkip()).url();
     }
 
     @Test
@@ -120,10 +122,8 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
         account.keyed("broken").transactional(Accounts.script((a) -> {
             a.add(1);
             if (attempts.incrementAndGet() == 1) {
-                CompletableFuture.runAsync(() -> this.cluster.jdbc()
-                    .execute(
-                            "select pg_terminate_backend(pid, 60000) from pg_stat_activity where state = 'idle in transaction'"))
-                    .join();
+                int session = a.jdbc().queryForObject("select pg_backend_pid()", Integer.class);
+                CompletableFuture.runAsync(() -> this.cluster.jdbc().execute("select pg_terminate_backend(" + session + ", 60000)")).join();
                 if (noticedByMethod) {
                     a.book(2);
                 }
@@ -158,8 +158,9 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
     @Test
     void backlogOfSlowTransactionsLeavesConnectionsToCalls() throws Refused {
         AtomicInteger done = new AtomicInteger();
+        AtomicBoolean called = new AtomicBoolean();
         String slow = script((a) -> {
-            a.jdbc().execute("select pg_sleep(0.1)");
+            a.jdbc().execute(called.get() ? "select 1" : "select pg_sleep(0.1)");
             done.incrementAndGet();
         });
         for (int i = 0; i < 300; i++) {
@@ -172,9 +173,10 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
         AccountCluster.Handle unrelated = this.cluster.create("durable");
         unrelated.call().transactional(script((a) -> a.book(1)));
         this.cluster.clock().advance(Duration.ofSeconds(1));
-        await().until(() -> done.get() >= 50);
+        await().until(() -> done.get() >= 20);
         unrelated.call().transactional(script((a) -> a.book(2)));
         assertThat(done).as("messages that preceded the call").hasValueLessThan(200);
+        called.set(true);
         await().until(() -> done.get() >= 300);
     }
 

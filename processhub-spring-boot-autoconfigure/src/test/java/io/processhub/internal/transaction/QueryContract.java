@@ -80,7 +80,7 @@ abstract class QueryContract {
     void entitiesAreListedAndReadWithoutActivation(String type) throws Refused {
         List<String> ids = List.of("p%_", "p%_ ", "p%_'<b>", "p%_/1", "p%_Z", "p%_a", "p%_\u00e9", "p%_\ud83d\ude00");
         for (String id : Stream.concat(ids.stream(), Stream.of("pab", "P%_", "p%")).toList()) {
-            this.hub.stop(holding(type, id, id.length()).id()).join();
+            this.hub.stop(holding(type, id, id.length()).id()).join().orThrow();
         }
         new Handle(this.cluster, "@entity/" + type + "/p%_empty").call().amounts();
         StoredEntities<Entries> entities = this.hub.entities(type, Entries.class);
@@ -125,9 +125,9 @@ abstract class QueryContract {
             strings = { "{\"amounts\":[1],\"currency\":\"EUR\"}", "{\"@version\":2,\"amounts\":[1]}", "\0PHSTAT\1cut" })
     void unreadableStateStaysIntactUntilItIsRepaired(String content) throws Refused {
         Handle account = holding("durable", FixedPlacement.id(), 1);
-        this.hub.stop(account.id()).join();
+        this.hub.stop(account.id()).join().orThrow();
         this.cluster.jdbc()
-            .update("update PROCESSHUB_ENTITY set content = ? where child_key = ?",
+.update("update PROCESSHUB_ENTITY set content = ? where child_key = ?",
                     content.getBytes(StandardCharsets.UTF_8), account.id());
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(account.call()::amounts)
             .matches(ChildCallException::wasNotExecuted);

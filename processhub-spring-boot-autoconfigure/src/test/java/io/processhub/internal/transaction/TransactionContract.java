@@ -20,7 +20,6 @@ import javax.sql.DataSource;
 import io.processhub.ChildCallException;
 import io.processhub.ChildSpec;
 import io.processhub.IdempotencyConflictException;
-import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Refused;
 import io.processhub.support.H2Databases;
@@ -296,25 +295,18 @@ abstract class TransactionContract {
             .asString()
             .isEqualTo("{\"amounts\":[1]}");
         this.cluster.hub().stop(account.id()).join();
-        await().until(() -> {
-            this.cluster.clock().advance(Duration.ofSeconds(1));
-            return runs.get() == 2;
-        });
+        this.cluster.advanceUntil(() -> runs.get() == 2);
         account.assertState(1L, 2L);
         account.call().plain(script((a) -> assertThat(a.child().alarm()).isEmpty()));
     }
 
     @Tag("extended")
     @Test
-    void keyOutlastsManyCallsUntilItExpiresOrItsEntityIsDeleted() throws Refused {
+    void keyOutlastsAMoveUntilItExpiresOrItsEntityIsDeleted() throws Refused {
         Handle account = this.cluster.create("durable");
         String add = script((a) -> a.add(1));
-        String nothing = script((_) -> {
-        });
         account.keyed("first").plain(add);
-        for (int i = 0; i <= StateEnvelope.MAX_RECEIPTS; i++) {
-            account.keyed("k" + i).plain(nothing);
-        }
+        account.move();
         assertThat(account.keyed("first").plain(add)).isEqualTo(1);
         this.cluster.clock().advance(Duration.ofHours(25));
         assertThat(account.keyed("first").plain(add)).isEqualTo(2);

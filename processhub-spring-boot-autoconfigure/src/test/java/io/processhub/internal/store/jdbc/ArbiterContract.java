@@ -193,7 +193,7 @@ abstract class ArbiterContract {
         ask(this.one, 0, voterSet(1, "a"), Duration.ZERO);
         // Long enough to connect on a busy machine, but shorter than H2's lock timeout.
         JdbcArbiter shortTimeout = new JdbcArbiter(this.database, TABLES, this.hub, Duration.ofMillis(1500));
-        assertThat(ask(shortTimeout, READ)).isNotNull();
+        await().ignoreExceptions().until(() -> ask(shortTimeout, READ) != null);
         try (Connection busy = this.database.getConnection()) {
             busy.setAutoCommit(false);
             busy.createStatement().executeUpdate("update " + TABLES.arbiterTable() + " set seen = 0");
@@ -201,7 +201,7 @@ abstract class ArbiterContract {
                 .withMessageMatching("(?s).*(no response within 1500 ms|due to statement timeout).*");
             busy.rollback();
         }
-        assertThat(ask(shortTimeout, READ)).isNotNull();
+        await().ignoreExceptions().until(() -> ask(shortTimeout, READ) != null);
         shortTimeout.release();
         assertThat(ask(shortTimeout, READ)).isNotNull();
     }

@@ -79,8 +79,7 @@ class BackgroundConnectionsClusterTest {
         partner.reportsHang = false;
         partner.auditDue = false;
         partner.response.complete(null);
-        await().until(() -> partner.waiting.get() == 0
-                && kit.messages().stream().allMatch((message) -> message.deadLetter()));
+        await().during(Duration.ofMillis(200)).until(() -> partner.waiting.get() == 0 && kit.messages().stream().allMatch((message) -> message.deadLetter()));
         partner.response = new CompletableFuture<>();
         partner.completed.set(0);
     }

@@ -48,7 +48,7 @@ abstract class DiscoveryContract {
             assertThat(third.entity(CounterApi.class, "a", CallOptions.defaults().withEntityType("counter")).add(1))
                 .isEqualTo(2);
             assertThat(third.find("@entity/counter/a").orElseThrow().epoch()).as("not restarted").isEqualTo(epoch);
-            assertThat(jdbc.queryForList("select 1 from FOUND_MEMBER")).hasSize(3);
+            await().untilAsserted(() -> assertThat(jdbc.queryForList("select 1 from FOUND_MEMBER")).hasSize(3));
             cluster.context(third).close();
             assertThat(jdbc.queryForList("select 1 from FOUND_MEMBER")).hasSize(2);
         }

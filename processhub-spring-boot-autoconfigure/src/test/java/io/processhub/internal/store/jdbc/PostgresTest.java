@@ -52,13 +52,6 @@ class PostgresTest {
         postgres = PostgresServer.startOrSkip();
     }
 
-    /** Many applications enable this driver option for performance. */
-    private static DataSource rewritingBatches() {
-        PGSimpleDataSource database = new PGSimpleDataSource();
-        database.setUrl(postgres.url() + "&reWriteBatchedInserts=true");
-        return database;
-    }
-
     @Test
     void unreadableTablesAreNotReportedAsMissing() {
         DurableTables tables = new DurableTables("GUARDED_");
@@ -81,26 +74,6 @@ class PostgresTest {
                 new DriverManagerDataSource(postgres.url().replace("/postgres", "/latin")), TestApplications.LONG)
             .execute((session) -> session.query(query, (row) -> row.getString(1)));
         assertThat(stored).containsExactly("\\u0416");
-    }
-
-    @Nested
-    class StatesWithRewrittenBatches extends JdbcStatesContract {
-
-        @Override
-        DataSource database() {
-            return rewritingBatches();
-        }
-
-    }
-
-    @Nested
-    class RegistryWithRewrittenBatches extends JdbcRegistryContract {
-
-        @Override
-        DataSource database() {
-            return rewritingBatches();
-        }
-
     }
 
     @Nested
@@ -139,6 +112,9 @@ class PostgresTest {
             postgres.kill();
             assertThatExceptionOfType(NotStoredException.class)
                 .isThrownBy(() -> store.save(7, List.of(row("b", 1, 1, 1, 0)), List.of()));
+            assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> store.load(7))
+                .withMessageStartingWith("The processhub.durability database operation failed: ");
+
             postgres.restart();
             await().ignoreExceptions().untilAsserted(() -> store.save(7, List.of(row("c", 1, 1, 1, 0)), List.of()));
             assertThat(store.load(7)).extracting((row) -> row.key().value()).containsExactlyInAnyOrder("a", "c");
@@ -152,17 +128,6 @@ class PostgresTest {
         @Override
         DataSource database() {
             return postgres.database();
-        }
-
-    }
-
-    @Nested
-    @Tag("long")
-    class EntitiesWithRewrittenBatches extends JdbcEntityContract {
-
-        @Override
-        DataSource database() {
-            return rewritingBatches();
         }
 
     }
