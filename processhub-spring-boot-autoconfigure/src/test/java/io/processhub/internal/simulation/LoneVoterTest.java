@@ -30,15 +30,21 @@ class LoneVoterTest {
         return stage;
     }
 
+    /**
+     * Allows 8 s for the timeout and 3 s for the takeover. The successor counts only the
+     * age that both its own clock and the database's show, so a database clock that is
+     * ahead hides that much of the startup time.
+     */
     @Test
     void theSuccessorsStartupTimeCountsTowardTheTimeout() {
         Seeds.run(6, (seed) -> {
             ScenarioCluster stage = alone(seed);
             stage.simulation().kill(stage.a());
             int startup = 1000 * Math.floorMod(seed, 6);
+            int counted = Math.max(0, startup - stage.simulation().arbiter().clockLeadMillis());
             stage.advance(startup);
             SimNode successor = stage.simulation().join();
-            assertThat(stage.advanceUntil(11_000 - startup, () -> successor.quorum().held())).isTrue();
+            assertThat(stage.advanceUntil(11_000 - counted, () -> successor.quorum().held())).isTrue();
         });
     }
 

@@ -82,6 +82,11 @@ final class SimArbiter {
         this.ignoresWrites = ignore;
     }
 
+    /** Return how far the database's clock is ahead of the simulated time, or zero. */
+    int clockLeadMillis() {
+        return (int) Math.max(0, Duration.between(this.scheduler.now(), now()).toMillis());
+    }
+
     private Instant now() {
         return this.clock.now().plus(this.offset);
     }
