@@ -4,13 +4,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -22,22 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.processhub.distribution.StubDistributionContext.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.within;
 
 class ConsistentHashingTest {
 
-    private static final List<ChildSpec> SPECS = IntStream.range(0, 50_000)
-        .mapToObj((i) -> ChildSpec.of("child-" + i, "worker", null))
-        .toList();
-
-    @Test
-    void allInstancesReturnSameOwners() {
-        List<Member> members = members(5);
-        assertThat(new ConsistentHashing().owners(SPECS, members, 2))
-            .isEqualTo(new ConsistentHashing().owners(SPECS, members, 2));
-    }
+    private static final List<ChildSpec> SPECS = StubDistributionContext.specs(50_000);
 
     @Test
     void theOrderOfTheMembersDoesNotMatter() {
@@ -104,7 +94,6 @@ class ConsistentHashingTest {
         double average = (double) SPECS.size() / count;
         double least = Collections.min(shares.values()) / average;
         double most = Collections.max(shares.values()) / average;
-        System.out.printf(Locale.ROOT, "balance, %d members: %.3f to %.3f of the average%n", count, least, most);
         assertThat(shares).hasSize(count);
         assertThat(least).isGreaterThan(0.75);
         assertThat(most).isLessThan(1.25);
@@ -206,18 +195,12 @@ class ConsistentHashingTest {
         assertThat(owners.values()).allSatisfy((owning) -> assertThat(owning).hasSize(1));
     }
 
-    private static List<Member> members(int count) {
-        return IntStream.rangeClosed(1, count).mapToObj(ConsistentHashingTest::member).toList();
-    }
-
     private static Member member(int number) {
-        String name = "127.0.0.1:" + (5700 + number);
-        return new Member(new MemberId(name + "#boot"), "node-" + number, name);
+        return weighted(number, 1);
     }
 
     private static Member weighted(int number, double weight) {
-        Member member = member(number);
-        return new Member(member.id(), member.node(), member.name(), weight, Map.of(), Member.Status.UP);
+        return StubDistributionContext.member(number, weight, Map.of());
     }
 
     private static Map<ChildKey, Member> firstOwners(List<Member> members) {

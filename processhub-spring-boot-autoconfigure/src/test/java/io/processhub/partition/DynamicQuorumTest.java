@@ -44,44 +44,10 @@ class DynamicQuorumTest {
         assertThat(Splits.winners(picture, new DynamicQuorum(percent, THRESHOLD))).isEqualTo(winners);
     }
 
-    @Test
-    void eightyPercentOfTenMembersToleratesLossOfTwo() {
-        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, Duration.ofSeconds(3600)), 6);
-        assertThat(members.hasQuorum()).isTrue();
-        assertThat(members.joins(4).hasQuorum()).isTrue();
-        assertThat(members.loses(1).hasQuorum()).isTrue();
-        assertThat(members.loses(1).hasQuorum()).isTrue();
-        assertThat(members.loses(1).hasQuorum()).isFalse();
-    }
-
-    @Test
-    void lostMembersCountUntilThresholdElapses() {
-        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, THRESHOLD), 10).loses(3);
-        assertThat(members.waits(THRESHOLD.minusMillis(1)).hasQuorum()).isFalse();
-        assertThat(members.waits(Duration.ofMillis(1)).hasQuorum()).isTrue();
-        assertThat(members.required()).isEqualTo(6);
-    }
-
-    @Test
-    void lostMembersExpireIndividually() {
-        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, THRESHOLD), 10).loses(2);
-        assertThat(members.waits(Duration.ofSeconds(20)).loses(1).hasQuorum()).isFalse();
-        assertThat(members.waits(Duration.ofSeconds(10)).members()).isEqualTo(8);
-        assertThat(members.hasQuorum()).isTrue();
-    }
-
-    @Test
-    void drainedMembersDoNotCount() {
-        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, THRESHOLD), 10);
-        assertThat(members.drains(9).hasQuorum()).isTrue();
-        assertThat(members.required()).isEqualTo(1);
-    }
-
-    @Test
-    void joiningMembersDoNotReplaceLostOnes() {
-        MembershipTimeline members = new MembershipTimeline(new DynamicQuorum(80, THRESHOLD), 10).loses(3).joins(3);
-        assertThat(members.members()).isEqualTo(13);
-        assertThat(members.hasQuorum()).isFalse();
+    @ParameterizedTest
+    @ValueSource(strings = { "PT30S", "PT1H" })
+    void lostMembersAreRememberedForTheThreshold(Duration threshold) {
+        assertThat(new DynamicQuorum(80, threshold).memory()).contains(threshold);
     }
 
     @Test

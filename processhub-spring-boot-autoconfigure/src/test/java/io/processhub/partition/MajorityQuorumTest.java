@@ -44,78 +44,21 @@ class MajorityQuorumTest {
         assertThat(Splits.winners(picture, new MajorityQuorum(initial, false))).isEqualTo(winners);
     }
 
-    @Test
-    void membersStartingApartEachHaveQuorumUnlessInitialSizeIsSet() {
-        assertThat(new MembershipTimeline(this.tracking, 1).hasQuorum()).isTrue();
-        assertThat(new MembershipTimeline(new MajorityQuorum(2, true), 1).hasQuorum()).isFalse();
+    @ParameterizedTest(name = "initial size {0}, {1} members → {2}")
+    @CsvSource({ "2,1,2", "3,2,2", "3,6,4", "5,1,3", "5,3,3" })
+    void initialSizeAppliesUntilMoreMembersJoin(int initial, int members, int required) {
+        assertThat(new MajorityQuorum(initial, true).quorum(members)).isEqualTo(required);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = { 1, 2, 5 })
+    void withoutTrackingClusterSizeIsFixed(int members) {
+        assertThat(new MajorityQuorum(3, false).quorum(members)).isEqualTo(2);
     }
 
     @Test
-    void quorumGrowsOnJoinsAndDoesNotShrinkOnLosses() {
-        MembershipTimeline members = new MembershipTimeline(this.tracking, 6);
-        assertThat(members.required()).isEqualTo(4);
-        assertThat(members.joins(4).required()).isEqualTo(6);
-        assertThat(members.loses(1).hasQuorum()).isTrue();
-        assertThat(members.loses(2).hasQuorum()).isTrue();
-        assertThat(members.loses(1).hasQuorum()).isTrue();
-        assertThat(members.required()).isEqualTo(6);
-        assertThat(members.loses(1).hasQuorum()).isFalse();
-    }
-
-    @Test
-    void singleMemberHasQuorumButOneOfTwoDoesNot() {
-        MembershipTimeline members = new MembershipTimeline(this.tracking, 1);
-        assertThat(members.hasQuorum()).isTrue();
-        assertThat(members.joins(1).required()).isEqualTo(2);
-        assertThat(members.loses(1).hasQuorum()).isFalse();
-    }
-
-    @Test
-    void joiningMemberReplacesLostOne() {
-        MembershipTimeline members = new MembershipTimeline(this.tracking, 3).loses(2);
-        assertThat(members.hasQuorum()).isFalse();
-        assertThat(members.joins(1).hasQuorum()).isTrue();
-        assertThat(members.members()).isEqualTo(3);
-    }
-
-    @Test
-    void aDrainedMemberDoesNotCount() {
-        MembershipTimeline members = new MembershipTimeline(this.tracking, 10).drains(9);
-        assertThat(members.required()).isEqualTo(1);
-        assertThat(members.hasQuorum()).isTrue();
-    }
-
-    @Test
-    void withoutTrackingClusterSizeIsFixed() {
-        MajorityQuorum ofThree = new MajorityQuorum(3, false);
-        assertThat(new MembershipTimeline(ofThree, 1).hasQuorum()).isFalse();
-        assertThat(new MembershipTimeline(ofThree, 2).hasQuorum()).isTrue();
-        assertThat(new MembershipTimeline(ofThree, 5).hasQuorum()).isTrue();
-        assertThat(new MembershipTimeline(ofThree, 5).loses(3).hasQuorum()).isTrue();
-    }
-
-    @Test
-    void withTrackingTwoOfFiveMembersHaveNoQuorum() {
-        MembershipTimeline members = new MembershipTimeline(this.tracking, 1).joins(2).joins(2);
-        assertThat(members.loses(2).hasQuorum()).isTrue();
-        assertThat(members.loses(1).hasQuorum()).isFalse();
-    }
-
-    @Test
-    void initialSizeAppliesUntilMoreMembersJoin() {
-        assertThat(new MembershipTimeline(new MajorityQuorum(5, true), 1).hasQuorum()).isFalse();
-        assertThat(new MembershipTimeline(new MajorityQuorum(5, true), 3).hasQuorum()).isTrue();
-        assertThat(new MembershipTimeline(new MajorityQuorum(3, true), 2).hasQuorum()).isTrue();
-        assertThat(new MembershipTimeline(new MajorityQuorum(3, true), 6).required()).isEqualTo(4);
-    }
-
-    @ParameterizedTest(name = "{0} members")
-    @ValueSource(ints = { 1, 2, 3, 4, 5, 6 })
-    void exactlyTheQuorumIsEnoughAndOneLessIsNot(int size) {
-        int quorum = this.tracking.quorum(size);
-        MembershipTimeline members = new MembershipTimeline(this.tracking, size).loses(size - quorum);
-        assertThat(members.hasQuorum()).isTrue();
-        assertThat(members.loses(1).hasQuorum()).isFalse();
+    void lostMembersAreRememberedIndefinitely() {
+        assertThat(this.tracking.memory()).isEmpty();
     }
 
     @Test

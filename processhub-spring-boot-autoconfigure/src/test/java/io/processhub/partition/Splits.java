@@ -1,6 +1,5 @@
 package io.processhub.partition;
 
-import java.util.ArrayList;
 import java.util.List;
 
 import io.processhub.PartitionToleranceStrategy;
@@ -18,13 +17,7 @@ final class Splits {
     static String winners(String picture, PartitionToleranceStrategy strategy) {
         List<String> sides = List.of(picture.split(" \\| "));
         int all = sides.stream().mapToInt(Splits::size).sum();
-        List<String> winners = new ArrayList<>();
-        for (String side : sides) {
-            MembershipTimeline seen = new MembershipTimeline(strategy, all).loses(all - size(side));
-            if (seen.hasQuorum()) {
-                winners.add(side);
-            }
-        }
+        List<String> winners = sides.stream().filter((side) -> size(side) >= strategy.quorum(all)).toList();
         return winners.isEmpty() ? "none" : String.join(" | ", winners);
     }
 

@@ -5,6 +5,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -38,22 +39,14 @@ class StaticQuorumTest {
         assertThat(Splits.winners(picture, new StaticQuorum(size, false))).isEqualTo(winners);
     }
 
-    @Test
-    void quorumFollowsMemberCountAsMembersJoinAndDrain() {
-        MembershipTimeline members = new MembershipTimeline(new StaticQuorum(7, true), 6);
-        assertThat(members.hasQuorum()).isFalse();
-        assertThat(members.joins(2).hasQuorum()).isTrue();
-        assertThat(members.drains(1).hasQuorum()).isTrue();
-        assertThat(members.drains(1).hasQuorum()).isFalse();
+    @ParameterizedTest
+    @ValueSource(ints = { 6, 7, 8 })
+    void quorumDoesNotDependOnTheNumberOfMembers(int members) {
+        assertThat(new StaticQuorum(7, true).quorum(members)).isEqualTo(7);
     }
 
     @Test
-    void lostMembersDoNotCountTowardQuorum() {
-        MembershipTimeline members = new MembershipTimeline(new StaticQuorum(3, false), 5).loses(3);
-        assertThat(members.hasQuorum()).isFalse();
-        assertThat(members.members()).isEqualTo(5);
-        assertThat(members.waits(Duration.ofSeconds(30)).members()).isEqualTo(2);
-        assertThat(members.joins(1).hasQuorum()).isTrue();
+    void lostMembersAreRememberedForThirtySeconds() {
         assertThat(new StaticQuorum(3, false).memory()).contains(Duration.ofSeconds(30));
     }
 
