@@ -19,6 +19,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.ProcessHubEvent;
 import io.processhub.RedundancyStrategy;
 import io.processhub.RestartPolicy;
 import io.processhub.Role;
@@ -116,11 +117,7 @@ public final class CoordinatorHarness {
 
     /** Create member a after b has joined, with the given migration strategy. */
     public static CoordinatorHarness withB(MigrationStrategy migration) {
-        CoordinatorHarness one = new CoordinatorHarness(new Singularity(), migration, new Divergence());
-        one.nodes(A);
-        one.join(B);
-        one.takeAll();
-        return one;
+        return new CoordinatorHarness(new Singularity(), migration, new Divergence()).meetB();
     }
 
     /** Create member a as the only member, without event listeners. */
@@ -132,29 +129,17 @@ public final class CoordinatorHarness {
 
     /** Create member a after b has joined, with the given distribution strategy. */
     public static CoordinatorHarness withB(DistributionStrategy distribution) {
-        CoordinatorHarness one = new CoordinatorHarness(distribution, new Singularity(), new ColdSwap(1000),
-                new Divergence());
-        one.nodes(A);
-        one.join(B);
-        one.takeAll();
-        return one;
+        return new CoordinatorHarness(distribution, new Singularity(), new ColdSwap(1000), new Divergence()).meetB();
     }
 
     /** Create member a after b has joined. */
     public static CoordinatorHarness withB() {
-        CoordinatorHarness one = alone();
-        one.join(B);
-        one.takeAll();
-        return one;
+        return beforeDiscovery().meetB();
     }
 
     /** Create member a after b has joined, with the given redundancy strategy. */
     public static CoordinatorHarness withB(RedundancyStrategy redundancy) {
-        CoordinatorHarness one = new CoordinatorHarness(redundancy);
-        one.nodes(A);
-        one.join(B);
-        one.takeAll();
-        return one;
+        return new CoordinatorHarness(redundancy).meetB();
     }
 
     /**
@@ -162,11 +147,19 @@ public final class CoordinatorHarness {
      * strategies.
      */
     public static CoordinatorHarness withB(RedundancyStrategy redundancy, MigrationStrategy migration) {
-        CoordinatorHarness one = new CoordinatorHarness(redundancy, migration, new Divergence());
-        one.nodes(A);
-        one.join(B);
-        one.takeAll();
-        return one;
+        return new CoordinatorHarness(redundancy, migration, new Divergence()).meetB();
+    }
+
+    private CoordinatorHarness meetB() {
+        nodes(A);
+        join(B);
+        takeAll();
+        return this;
+    }
+
+    /** Create the claim of a first incarnation that is running. */
+    static Claim claim(Member member, long epoch, Role role) {
+        return new Claim(member.id(), epoch, role, Claim.State.RUNNING, 1, null);
     }
 
     /** Put a record into both the map and the view. */
@@ -271,6 +264,15 @@ public final class CoordinatorHarness {
         List<E> taken = this.effects.stream().filter(kind::isInstance).map(kind::cast).toList();
         this.effects.removeIf(kind::isInstance);
         return taken;
+    }
+
+    /** Remove all buffered events, and return those of one type. */
+    public <E extends ProcessHubEvent> List<E> published(Class<E> kind) {
+        return take(Effect.PublishEvent.class).stream()
+            .map(Effect.PublishEvent::event)
+            .filter(kind::isInstance)
+            .map(kind::cast)
+            .toList();
     }
 
     /** Return the buffered messages of one type to a member, without removing them. */

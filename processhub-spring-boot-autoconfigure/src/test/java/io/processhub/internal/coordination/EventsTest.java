@@ -30,21 +30,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests the events that a member publishes. */
 class EventsTest {
 
-    private static <E extends ProcessHubEvent> List<E> published(CoordinatorHarness one, Class<E> kind) {
-        return one.take(Effect.PublishEvent.class)
-            .stream()
-            .map(Effect.PublishEvent::event)
-            .filter(kind::isInstance)
-            .map(kind::cast)
-            .toList();
-    }
-
     @Test
     void forwardedStartsArePublishedWithTheirOwner() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 100, A, B);
         one.receive(new Message.StartChildren("node-z", 5, ofB, 0));
-        assertThat(published(one, ProcessHubEvent.StartsForwarded.class))
+        assertThat(one.published(ProcessHubEvent.StartsForwarded.class))
             .containsExactly(new ProcessHubEvent.StartsForwarded(B.node(), keys(ofB)));
     }
 
@@ -53,10 +44,10 @@ class EventsTest {
         CoordinatorHarness one = CoordinatorHarness.alone();
         one.takeAll();
         one.join(B);
-        assertThat(published(one, ProcessHubEvent.MemberJoined.class)).extracting((event) -> event.member().id())
+        assertThat(one.published(ProcessHubEvent.MemberJoined.class)).extracting((event) -> event.member().id())
             .containsExactly(B.id());
         one.nodes(A);
-        assertThat(published(one, ProcessHubEvent.MemberLeft.class)).extracting((event) -> event.member().id())
+        assertThat(one.published(ProcessHubEvent.MemberLeft.class)).extracting((event) -> event.member().id())
             .containsExactly(B.id());
     }
 
@@ -82,11 +73,11 @@ class EventsTest {
         Member heir = CoordinatorHarness.member("c");
         ChildRecord free = freed(one.inMap(spec(0)));
         one.receiveRecord(free);
-        assertThat(published(one, ProcessHubEvent.ChildMoved.class)).isEmpty();
+        assertThat(one.published(ProcessHubEvent.ChildMoved.class)).isEmpty();
         one.receiveRecord(Objects
             .requireNonNull(new RegistryCommand.Take(free.key(), free.epoch(), Set.of(), heir.id(), Role.ACTIVE, 1, 0)
                 .apply(free)));
-        assertThat(published(one, ProcessHubEvent.ChildMoved.class)).singleElement()
+        assertThat(one.published(ProcessHubEvent.ChildMoved.class)).singleElement()
             .extracting(ProcessHubEvent.ChildMoved::from, ProcessHubEvent.ChildMoved::to)
             .containsExactly(B.id(), heir.id());
     }
@@ -104,7 +95,7 @@ class EventsTest {
         one.receiveRecord(freed(row));
         one.completeMapCalls();
         assertThat(one.claimInMap(spec(0)).role()).isEqualTo(Role.ACTIVE);
-        assertThat(published(one, ProcessHubEvent.ChildMoved.class)).containsExactly(new ProcessHubEvent.ChildMoved(
+        assertThat(one.published(ProcessHubEvent.ChildMoved.class)).containsExactly(new ProcessHubEvent.ChildMoved(
                 row.key(), B.id(), A.id(), 11, ProcessHubEvent.MoveReason.TAKEOVER, true));
     }
 
@@ -117,7 +108,7 @@ class EventsTest {
                 List.of(new Claim(A.id(), 12, Role.ACTIVE, Claim.State.RUNNING, 1, null)), 8, 0));
         one.completeMapCalls();
         assertThat(one.take(Effect.StartChild.class)).hasSize(1);
-        assertThat(published(one, ProcessHubEvent.ChildMoved.class)).isEmpty();
+        assertThat(one.published(ProcessHubEvent.ChildMoved.class)).isEmpty();
     }
 
     private static ChildRecord freed(ChildRecord row) {
@@ -155,9 +146,9 @@ class EventsTest {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 100);
         List<ChildKey> share = keys(ownedBy(B, 100, A, B));
         one.join(B);
-        assertThat(published(one, ProcessHubEvent.ChildrenMigrated.class)).as("none has moved yet").isEmpty();
+        assertThat(one.published(ProcessHubEvent.ChildrenMigrated.class)).as("none has moved yet").isEmpty();
         one.moveAll(B);
-        List<ProcessHubEvent.ChildrenMigrated> events = published(one, ProcessHubEvent.ChildrenMigrated.class);
+        List<ProcessHubEvent.ChildrenMigrated> events = one.published(ProcessHubEvent.ChildrenMigrated.class);
         assertThat(events).hasSizeLessThan(share.size() / 4)
             .allSatisfy((event) -> assertThat(event.target()).isEqualTo(B.id()));
         assertThat(events).flatExtracting(ProcessHubEvent.ChildrenMigrated::keys)
@@ -170,7 +161,7 @@ class EventsTest {
         Claim kept = new Claim(B.id(), 11, Role.ACTIVE, Claim.State.RUNNING, 1, null);
         one.receiveRecord(new ChildRecord(spec(0), 11, 2, List.of(kept), 7, 0));
         assertThat(one.take(Effect.StopChild.class)).hasSize(1);
-        assertThat(published(one, ProcessHubEvent.DuplicateResolved.class))
+        assertThat(one.published(ProcessHubEvent.DuplicateResolved.class))
             .containsExactly(new ProcessHubEvent.DuplicateResolved(spec(0).key(), 10, kept));
     }
 

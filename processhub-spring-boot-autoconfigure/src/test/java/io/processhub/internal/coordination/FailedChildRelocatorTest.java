@@ -52,14 +52,6 @@ class FailedChildRelocatorTest {
         }
     }
 
-    private static List<ProcessHubEvent> parked(CoordinatorHarness one) {
-        return one.take(Effect.PublishEvent.class)
-            .stream()
-            .map(Effect.PublishEvent::event)
-            .filter(ProcessHubEvent.ChildParked.class::isInstance)
-            .toList();
-    }
-
     @Test
     void migratedChildThatFailsToStartIsRelocatedToTheNextOwner() {
         CoordinatorHarness one = CoordinatorHarness.withB();
@@ -130,7 +122,7 @@ class FailedChildRelocatorTest {
         failTooOften(one, spec);
         assertThat(one.claimInMap(spec).member()).isEqualTo(B.id());
         assertThat(one.claimInMap(spec).state()).isEqualTo(Claim.State.RUNNING);
-        assertThat(parked(one)).isEmpty();
+        assertThat(one.published(ProcessHubEvent.ChildParked.class)).isEmpty();
     }
 
     @Test
@@ -141,13 +133,13 @@ class FailedChildRelocatorTest {
         guest.receiveRecord(given(theirs, A));
         failTooOften(guest, theirs);
         assertThat(guest.claimInMap(theirs).state()).isEqualTo(Claim.State.FAILED);
-        assertThat(parked(guest)).hasSize(1);
+        assertThat(guest.published(ProcessHubEvent.ChildParked.class)).hasSize(1);
         CoordinatorHarness alone = CoordinatorHarness.alone();
         ChildSpec ours = OURS.restart(RELOCATE);
         alone.receiveRecord(given(ours, A));
         failTooOften(alone, ours);
         assertThat(alone.claimInMap(ours).state()).isEqualTo(Claim.State.FAILED);
-        assertThat(parked(alone)).hasSize(1);
+        assertThat(alone.published(ProcessHubEvent.ChildParked.class)).hasSize(1);
     }
 
     @Test
@@ -191,7 +183,7 @@ class FailedChildRelocatorTest {
             assertThat(claim.member()).isEqualTo(A.id());
             assertThat(claim.state()).isEqualTo(Claim.State.FAILED);
         });
-        assertThat(parked(one)).hasSize(1);
+        assertThat(one.published(ProcessHubEvent.ChildParked.class)).hasSize(1);
     }
 
 }

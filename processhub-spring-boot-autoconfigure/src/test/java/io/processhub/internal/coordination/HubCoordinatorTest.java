@@ -60,7 +60,7 @@ class HubCoordinatorTest {
             assertThat(start.claim().member()).isEqualTo(A.id());
             assertThat(start.claim().epoch()).isEqualTo(11);
         });
-        assertThat(events(one, ProcessHubEvent.ChildTakenOver.class)).hasSize(1000);
+        assertThat(one.published(ProcessHubEvent.ChildTakenOver.class)).hasSize(1000);
         assertThat(one.take(Effect.CallMap.class)).isEmpty();
         one.tickAfter(Duration.ofSeconds(1));
         assertThat(one.take(Effect.LogInfo.class)).singleElement()
@@ -84,7 +84,7 @@ class HubCoordinatorTest {
         Effect.CallMap call = one.take(Effect.CallMap.class).getFirst();
         one.receiveRecord(Objects.requireNonNull(call.commands().getFirst().apply(one.inMap(CHILD))));
         one.receive(new CoordinatorInput.MapFailed(call.call(), "it took too long"));
-        assertThat(events(one, ProcessHubEvent.ChildTakenOver.class))
+        assertThat(one.published(ProcessHubEvent.ChildTakenOver.class))
             .containsExactly(new ProcessHubEvent.ChildTakenOver(CHILD.key(), 11));
     }
 
@@ -162,7 +162,7 @@ class HubCoordinatorTest {
         one.tickAfter(Duration.ofMillis(1));
         assertThat(one.take(Effect.StartChild.class)).extracting(Effect.StartChild::claim)
             .containsExactly(claim(Claim.State.RUNNING, 2));
-        assertThat(events(one, ProcessHubEvent.ChildRestarted.class))
+        assertThat(one.published(ProcessHubEvent.ChildRestarted.class))
             .containsExactly(new ProcessHubEvent.ChildRestarted(CHILD.key(), 10, 2));
         one.completeMapCalls();
         one.fails(CHILD, 10, 2);
@@ -183,7 +183,7 @@ class HubCoordinatorTest {
         }
         String error = "parked after 2 restarts within 4 s: boom";
         assertThat(one.claimInMap(CHILD)).isEqualTo(new Claim(A.id(), 10, Role.ACTIVE, Claim.State.FAILED, 3, error));
-        assertThat(events(one, ProcessHubEvent.ChildParked.class))
+        assertThat(one.published(ProcessHubEvent.ChildParked.class))
             .containsExactly(new ProcessHubEvent.ChildParked(CHILD.key(), 10, error));
         one.takeAll();
         one.tickAfter(Duration.ofHours(1));
@@ -294,13 +294,13 @@ class HubCoordinatorTest {
         CoordinatorHarness one = CoordinatorHarness.alone();
         one.runsOn(A, 3);
         one.receive(tombstones(one, 3));
-        List<ProcessHubEvent> told = events(one, ProcessHubEvent.class);
+        List<ProcessHubEvent> told = one.published(ProcessHubEvent.class);
         assertThat(told).hasAtLeastOneElementOfType(ProcessHubEvent.RegistryInserted.class)
             .hasAtLeastOneElementOfType(ProcessHubEvent.RegistryRemoved.class);
         CoordinatorHarness unheard = CoordinatorHarness.withoutListeners();
         unheard.runsOn(A, 3);
         unheard.receive(tombstones(unheard, 3));
-        assertThat(events(unheard, ProcessHubEvent.class)).doesNotHaveAnyElementsOfTypes(
+        assertThat(unheard.published(ProcessHubEvent.class)).doesNotHaveAnyElementsOfTypes(
                 ProcessHubEvent.RegistryInserted.class, ProcessHubEvent.RegistryRemoved.class);
         assertThat(unheard.view().size()).isZero();
     }
@@ -314,15 +314,6 @@ class HubCoordinatorTest {
     private static Claim claim(Claim.State state, int incarnation) {
         String error = "boom";
         return new Claim(A.id(), 10, Role.ACTIVE, state, incarnation, error);
-    }
-
-    private static <E extends ProcessHubEvent> List<E> events(CoordinatorHarness one, Class<E> kind) {
-        return one.take(Effect.PublishEvent.class)
-            .stream()
-            .map(Effect.PublishEvent::event)
-            .filter(kind::isInstance)
-            .map(kind::cast)
-            .toList();
     }
 
 }

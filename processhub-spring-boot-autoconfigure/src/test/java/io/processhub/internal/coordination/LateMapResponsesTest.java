@@ -101,6 +101,23 @@ class LateMapResponsesTest {
         later(Duration.ofSeconds(2));
     }
 
+    /** Request the stop of a child that runs on the other member. */
+    private Effect.CallMap stopChildOfOther(Duration timeout) {
+        meet();
+        on(new CoordinatorInput.Received(new Message.Records(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
+        return call(on(new CoordinatorInput.Stop(1, List.of(KEY), timeout)));
+    }
+
+    private Effect.CallMap retryAfterTimeout(Effect.CallMap first) {
+        later(Duration.ofSeconds(8));
+        on(new CoordinatorInput.MapFailed(first.call(), "no answer"));
+        return call(later(Duration.ofSeconds(2)));
+    }
+
+    private ChildRecord startedAgain() {
+        return new ChildRecord(ChildSpec.of("k", "worker", Json.NULL), 900, 4, List.of(claim(this.other, 900)), 2, 0);
+    }
+
     /** A child that counts as resumed would inherit a state that the stop left behind. */
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
@@ -125,14 +142,10 @@ class LateMapResponsesTest {
      */
     @Test
     void retriedStopDoesNotReportNotFound() {
-        meet();
-        on(new CoordinatorInput.Received(new Message.Records(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
-        Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
+        Effect.CallMap first = stopChildOfOther(Duration.ofSeconds(30));
         ChildRecord tombstone = requireNonNull(first.commands().getFirst().apply(this.view.get(KEY)));
-        later(Duration.ofSeconds(8));
-        on(new CoordinatorInput.MapFailed(first.call(), "no answer"));
         ChildRecord settled = row(5, tombstone.version() + 1, List.of(), tombstone.removedAt());
-        Effect.CallMap second = call(later(Duration.ofSeconds(2)));
+        Effect.CallMap second = retryAfterTimeout(first);
         assertThat(second.commands().getFirst()).isInstanceOf(RegistryCommand.Withdraw.class);
         List<ChildRecord> answer = new ArrayList<>();
         answer.add(second.commands().getFirst().apply(settled));
@@ -148,14 +161,9 @@ class LateMapResponsesTest {
      */
     @Test
     void retriedStopDoesNotAffectAChildThatWasStartedAgain() {
-        meet();
-        on(new CoordinatorInput.Received(new Message.Records(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
-        Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
-        ChildRecord fresh = new ChildRecord(row(5, 1, List.of(), 0).spec(), 900, 4, List.of(claim(this.other, 900)), 2,
-                0);
-        later(Duration.ofSeconds(8));
-        on(new CoordinatorInput.MapFailed(first.call(), "no answer"));
-        Effect.CallMap second = call(later(Duration.ofSeconds(2)));
+        Effect.CallMap first = stopChildOfOther(Duration.ofSeconds(30));
+        ChildRecord fresh = startedAgain();
+        Effect.CallMap second = retryAfterTimeout(first);
         assertThat(second.commands().getFirst().apply(fresh)).isSameAs(fresh);
         on(new CoordinatorInput.MapResponse(second.call(), List.of(fresh)));
         later(Duration.ofSeconds(1));
@@ -171,11 +179,9 @@ class LateMapResponsesTest {
         ChildRecord stopped = row(5, 1, List.of(), this.now.toEpochMilli());
         on(new CoordinatorInput.Received(new Message.Records(List.of(stopped))));
         Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
-        ChildRecord fresh = new ChildRecord(stopped.spec(), 900, 4, List.of(claim(this.other, 900)), 2, 0);
+        ChildRecord fresh = startedAgain();
         on(new CoordinatorInput.Received(new Message.Records(List.of(fresh))));
-        later(Duration.ofSeconds(8));
-        on(new CoordinatorInput.MapFailed(first.call(), "no answer"));
-        Effect.CallMap second = call(later(Duration.ofSeconds(2)));
+        Effect.CallMap second = retryAfterTimeout(first);
         assertThat(second.commands().getFirst().apply(fresh)).isSameAs(fresh);
         on(new CoordinatorInput.MapResponse(second.call(), List.of(fresh)));
         assertThat(stops()).singleElement()
@@ -187,11 +193,8 @@ class LateMapResponsesTest {
      */
     @Test
     void stopAppliesToANewStartThatIsMissingFromTheView() {
-        meet();
-        on(new CoordinatorInput.Received(new Message.Records(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
-        Effect.CallMap first = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(30))));
-        ChildRecord fresh = new ChildRecord(row(5, 1, List.of(), 0).spec(), 900, 4, List.of(claim(this.other, 900)), 2,
-                0);
+        Effect.CallMap first = stopChildOfOther(Duration.ofSeconds(30));
+        ChildRecord fresh = startedAgain();
         Effect.CallMap second = call(on(new CoordinatorInput.MapResponse(first.call(), List.of(fresh))));
         assertThat(second.commands().getFirst().apply(fresh)).matches(ChildRecord::isRemoved);
     }
@@ -202,9 +205,7 @@ class LateMapResponsesTest {
      */
     @Test
     void stopCompletesWhenTheChildWasStartedAgainMeanwhile() {
-        meet();
-        on(new CoordinatorInput.Received(new Message.Records(List.of(row(5, 1, List.of(claim(this.other, 5)), 0)))));
-        Effect.CallMap remove = call(on(new CoordinatorInput.Stop(1, List.of(KEY), Duration.ofSeconds(10))));
+        Effect.CallMap remove = stopChildOfOther(Duration.ofSeconds(10));
         ChildRecord tombstone = requireNonNull(remove.commands().getFirst().apply(this.view.get(KEY)));
         on(new CoordinatorInput.MapResponse(remove.call(), List.of(tombstone)));
         ChildRecord again = new ChildRecord(tombstone.spec(), 900, tombstone.version() + 2,

@@ -22,17 +22,13 @@ class MembershipHandshakeTest {
         return new CoordinatorInput.Received(new Message.Hello(member, true, false, false, false));
     }
 
-    private static List<ProcessHubEvent> published(CoordinatorHarness one) {
-        return one.take(Effect.PublishEvent.class).stream().map(Effect.PublishEvent::event).toList();
-    }
-
     @Test
     void membersThatJoinTogetherCauseOneRedistribution() {
         CoordinatorHarness one = CoordinatorHarness.alone();
         one.nodes(A, B, C);
         one.takeAll();
         one.receive(hello(B), hello(C));
-        assertThat(published(one)).containsSubsequence(new ProcessHubEvent.MemberJoined(B),
+        assertThat(one.published(ProcessHubEvent.class)).containsSubsequence(new ProcessHubEvent.MemberJoined(B),
                 new ProcessHubEvent.MemberJoined(C),
                 new ProcessHubEvent.RedistributionStarted(List.of(B.id(), C.id()), List.of()));
     }
@@ -43,7 +39,7 @@ class MembershipHandshakeTest {
         one.nodes(A, B);
         one.takeAll();
         one.receive(hello(B), new CoordinatorInput.NodesChanged(A.node(), List.of(A.node())));
-        assertThat(published(one)).containsSubsequence(new ProcessHubEvent.MemberJoined(B),
+        assertThat(one.published(ProcessHubEvent.class)).containsSubsequence(new ProcessHubEvent.MemberJoined(B),
                 new ProcessHubEvent.MemberLeft(B));
     }
 

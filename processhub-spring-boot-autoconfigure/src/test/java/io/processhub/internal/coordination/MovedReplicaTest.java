@@ -7,7 +7,6 @@ import java.util.Set;
 
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
-import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.Role;
 import io.processhub.distribution.ConsistentHashing;
@@ -23,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static io.processhub.internal.coordination.CoordinatorHarness.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.claim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -83,10 +83,6 @@ class MovedReplicaTest {
         one.receive(new CoordinatorInput.MoveRejected(SPEC.key(), 10, 1, true, "not now"));
         assertThat(one.take(Effect.ChangeClaim.class))
             .containsExactly(new Effect.ChangeClaim(SPEC.key(), 10, 1, claim(A, 10, Role.PASSIVE)));
-    }
-
-    private static Claim claim(Member member, long epoch, Role role) {
-        return new Claim(member.id(), epoch, role, Claim.State.RUNNING, 1, null);
     }
 
 }

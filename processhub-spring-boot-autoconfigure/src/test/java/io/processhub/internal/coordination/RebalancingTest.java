@@ -7,7 +7,6 @@ import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.RedistributionEnded;
 import io.processhub.ProcessHubEvent.RedistributionStarted;
-import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import org.junit.jupiter.api.Test;
 
@@ -20,29 +19,20 @@ class RebalancingTest {
 
     private static final Member C = CoordinatorHarness.member("c");
 
-    private static <E extends ProcessHubEvent> List<E> published(CoordinatorHarness one, Class<E> kind) {
-        return one.take(Effect.PublishEvent.class)
-            .stream()
-            .map(Effect.PublishEvent::event)
-            .filter(kind::isInstance)
-            .map(kind::cast)
-            .toList();
-    }
-
     @Test
     void redistributionEndsWhenTheLastChildHasMoved() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 20);
         assertThat(one.isRedistributing()).isFalse();
         one.join(B);
         assertThat(one.isRedistributing()).isTrue();
-        assertThat(published(one, RedistributionStarted.class))
+        assertThat(one.published(RedistributionStarted.class))
             .containsExactly(new RedistributionStarted(List.of(B.id()), List.of()));
         one.tickAfter(Duration.ofSeconds(3));
         assertThat(one.isRedistributing()).as("while children are still stopping").isTrue();
         assertThat(one.moveAll(B)).isNotEmpty();
         one.tickAfter(Duration.ofSeconds(2));
         assertThat(one.isRedistributing()).isFalse();
-        assertThat(published(one, RedistributionEnded.class)).singleElement().satisfies((ended) -> {
+        assertThat(one.published(RedistributionEnded.class)).singleElement().satisfies((ended) -> {
             assertThat(ended.complete()).isTrue();
             assertThat(ended.duration()).isBetween(Duration.ofSeconds(3), Duration.ofSeconds(6));
         });
@@ -60,7 +50,7 @@ class RebalancingTest {
         one.tickAfter(Duration.ofMillis(800));
         assertThat(one.isRedistributing()).isFalse();
         one.nodes(A, B);
-        List<ProcessHubEvent> told = published(one, ProcessHubEvent.class).stream()
+        List<ProcessHubEvent> told = one.published(ProcessHubEvent.class).stream()
             .filter((event) -> event instanceof RedistributionStarted || event instanceof RedistributionEnded)
             .toList();
         assertThat(told).containsExactly(new RedistributionStarted(List.of(B.id()), List.of()),
@@ -77,7 +67,7 @@ class RebalancingTest {
         assertThat(one.isRedistributing()).isTrue();
         one.tickAfter(Duration.ofSeconds(2));
         assertThat(one.isRedistributing()).isFalse();
-        assertThat(published(one, RedistributionEnded.class)).extracting(RedistributionEnded::complete)
+        assertThat(one.published(RedistributionEnded.class)).extracting(RedistributionEnded::complete)
             .containsExactly(false);
     }
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static io.processhub.internal.coordination.CoordinatorHarness.B;
+import static io.processhub.internal.coordination.CoordinatorHarness.claim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -173,10 +174,6 @@ class StandbyTest {
         this.one.receiveRecord(row(claim(B, 10, Role.ACTIVE), claim(A, 11, Role.PASSIVE)));
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
         this.one.takeAll();
-    }
-
-    private static Claim claim(Member member, long epoch, Role role) {
-        return new Claim(member.id(), epoch, role, Claim.State.RUNNING, 1, null);
     }
 
     private static ChildRecord row(Claim... claims) {

@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -181,15 +182,7 @@ class RegistryViewTest {
     }
 
     private static ChildRecord lastOf(List<ChildRecord> rows) {
-        RegistryView view = new RegistryView();
-        rows.forEach(view::apply);
-        return view.find(ChildKey.of("k")).orElseGet(() -> tombstone(view));
-    }
-
-    private static ChildRecord tombstone(RegistryView view) {
-        List<ChildRecord> rows = new ArrayList<>();
-        view.forEach(rows::add);
-        return rows.getFirst();
+        return Objects.requireNonNull(viewOf(rows).get(ChildKey.of("k")));
     }
 
     @Test

@@ -7,13 +7,11 @@ import java.util.List;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Member;
-import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.ChildMoved;
 import io.processhub.ProcessHubEvent.MoveReason;
 import io.processhub.Role;
 import io.processhub.internal.coordination.CoordinatorHarness;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.MembershipView;
 import org.junit.jupiter.api.Test;
 
@@ -117,20 +115,12 @@ class RowChangeTest {
         one.runsOn(B, 1);
         one.takeAll();
         one.receiveRecord(row(active(A, 11)));
-        assertThat(published(one)).containsExactly(moved(B, A, 11, MoveReason.PLAN));
+        assertThat(one.published(ChildMoved.class)).containsExactly(moved(B, A, 11, MoveReason.PLAN));
         CoordinatorHarness unheard = CoordinatorHarness.withoutListeners();
         unheard.runsOn(B, 1);
         unheard.takeAll();
         unheard.receiveRecord(row(active(A, 11)));
-        assertThat(published(unheard)).isEmpty();
-    }
-
-    private static List<ProcessHubEvent> published(CoordinatorHarness one) {
-        return one.take(Effect.PublishEvent.class)
-            .stream()
-            .map(Effect.PublishEvent::event)
-            .filter(ChildMoved.class::isInstance)
-            .toList();
+        assertThat(unheard.published(ChildMoved.class)).isEmpty();
     }
 
 }

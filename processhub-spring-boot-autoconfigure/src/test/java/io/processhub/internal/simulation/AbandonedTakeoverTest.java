@@ -23,8 +23,7 @@ class AbandonedTakeoverTest {
             Simulation simulation = stage.simulation();
             SimNode holder = stage.b();
             SimNode successor = stage.c();
-            ChildKey key = stage.child(holder, successor);
-            stage.run(key, holder);
+            ChildKey key = stage.runChild(holder, successor);
 
             simulation.network().loseCalls(1);
             simulation.sides().split(List.of(holder), 5, 200);

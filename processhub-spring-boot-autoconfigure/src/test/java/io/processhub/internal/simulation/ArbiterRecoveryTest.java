@@ -217,8 +217,7 @@ class ArbiterRecoveryTest {
     void aPausedMemberOfThreeTakesOverWhenBothOthersAreKilled() {
         Seeds.run(12, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, ARBITER);
-            ChildKey key = stage.child(stage.b(), stage.c());
-            stage.run(key, stage.b());
+            ChildKey key = stage.runChild(stage.b(), stage.c());
             int between = 150 * Math.floorMod(seed, 12);
             stage.pauseUntilEvicted(stage.a(), 2200);
             stage.advance(2100 - between);

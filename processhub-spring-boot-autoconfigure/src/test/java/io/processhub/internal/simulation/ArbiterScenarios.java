@@ -18,8 +18,7 @@ final class ArbiterScenarios {
     }
 
     static void winnersLostWithArbiter(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.a());
         stage.simulation().arbiter().cut(stage.b(), Duration.ofSeconds(5));
         stage.simulation().sides().split(List.of(stage.a(), stage.c()), 5, 10);
         stage.awaitActive(key, stage.a());
@@ -30,8 +29,7 @@ final class ArbiterScenarios {
     }
 
     static void evictorIsolated(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.a());
         stage.simulation().kill(stage.c());
         stage.advance(2000);
         stage.pauseUntilEvicted(stage.a(), 700);
@@ -41,8 +39,7 @@ final class ArbiterScenarios {
     }
 
     static void arbiterClockStepsForward(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        stage.runChild(stage.a(), stage.b());
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.await("evicted", () -> stage.a().quorum().required() == 2);
         stage.advance(500);
@@ -52,8 +49,7 @@ final class ArbiterScenarios {
     }
 
     static void arbiterReachableOnlyByEvicted(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         List.of(stage.b(), stage.c()).forEach((node) -> stage.simulation().arbiter().cut(node, Duration.ofSeconds(5)));
         stage.simulation().sides().split(List.of(stage.a()), 5, 10);
         stage.advance(4000);
@@ -65,8 +61,7 @@ final class ArbiterScenarios {
 
     static void votersIsolated(ScenarioCluster stage) {
         Simulation simulation = stage.simulation();
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         simulation.alive().forEach((node) -> simulation.arbiter().cut(node, Duration.ofMinutes(1)));
         SimNode outsider = simulation.join();
         simulation.sides().split(List.of(outsider), 1, 2);
@@ -84,8 +79,7 @@ final class ArbiterScenarios {
     }
 
     private static void cutOff(ScenarioCluster stage, SimArbiter.Deposed kind, List<SimNode> zone) {
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.a());
         stage.simulation()
             .arbiter()
             .depose(kind, zone.stream().collect(Collectors.toMap((node) -> node, (_) -> Duration.ofSeconds(40))));
@@ -101,8 +95,7 @@ final class ArbiterScenarios {
 
     static void loneVoterIsolated(ScenarioCluster stage) {
         Simulation simulation = stage.simulation();
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         List.of(stage.b(), stage.c()).forEach(simulation::kill);
         stage.advance(5000);
         simulation.arbiter().cut(stage.a(), Duration.ofMinutes(1));

@@ -17,6 +17,7 @@ import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -30,30 +31,25 @@ class ArbiterSimulationTest {
 
     @Test
     void childIsNeverActiveTwiceDespiteDatabaseFaults() {
-        assertThat(Seeds.sum(20, (seed) -> Chaos.fightWithArbiter(seed, ARBITER))).as("completed client calls")
-            .isPositive();
+        assertCallsComplete(20, (seed) -> Chaos.fightWithArbiter(seed, ARBITER));
     }
 
     @Test
     void childIsNeverActiveTwiceDespiteFormerPrimaries() {
-        assertThat(Seeds.sum(20,
+        assertCallsComplete(20,
                 (seed) -> Chaos.fightWithDeposedArbiter(seed,
                         (seed % 4 < 2) ? ARBITER
-                                : new LoneVoterArbiter(Duration.ofSeconds(30), Duration.ofSeconds(10)))))
-            .as("completed client calls")
-            .isPositive();
+                                : new LoneVoterArbiter(Duration.ofSeconds(30), Duration.ofSeconds(10))));
     }
 
     @Test
     void childIsNeverActiveTwiceDespiteDatabaseClockSteps() {
-        assertThat(Seeds.sum(10, (seed) -> Chaos.steppingArbiterClock(seed, ARBITER))).as("completed client calls")
-            .isPositive();
+        assertCallsComplete(10, (seed) -> Chaos.steppingArbiterClock(seed, ARBITER));
     }
 
     @Test
     void allChildrenEventuallyRunWithoutOperatorAction() {
-        assertThat(Seeds.sum(4, (seed) -> Chaos.withArbiterFaults(seed, ARBITER))).as("completed client calls")
-            .isPositive();
+        assertCallsComplete(4, (seed) -> Chaos.withArbiterFaults(seed, ARBITER));
     }
 
     /**
@@ -62,18 +58,17 @@ class ArbiterSimulationTest {
      */
     @Test
     void onlyOneSideEventuallyContinuesAfterDatabaseFailovers() {
-        assertThat(Seeds.sum(4, (seed) -> Chaos.failingOver(seed, ARBITER))).as("completed client calls").isPositive();
+        assertCallsComplete(4, (seed) -> Chaos.failingOver(seed, ARBITER));
     }
 
     @Test
     void aClusterGrowsToSevenAndShrinksToOne() {
-        assertThat(Seeds.sum(2, (seed) -> Chaos.growAndShrink(seed, ARBITER))).as("completed client calls")
-            .isPositive();
+        assertCallsComplete(2, (seed) -> Chaos.growAndShrink(seed, ARBITER));
     }
 
     @Test
     void clusterRecoversFromChurnWithoutOperatorAction() {
-        assertThat(Seeds.sum(2, (seed) -> Churn.play(seed, ARBITER))).as("completed client calls").isPositive();
+        assertCallsComplete(2, (seed) -> Churn.play(seed, ARBITER));
     }
 
     /**
@@ -83,8 +78,7 @@ class ArbiterSimulationTest {
     @Test
     void restartedMemberIsNotConsideredDeadBySideThatStillListsItsPredecessor() {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(10)));
-        ChildKey key = stage.child(stage.b(), stage.c());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.c());
         stage.simulation().sides().split(List.of(stage.b()), 9000, 9100);
         stage.a().side().remove(stage.b());
         stage.awaitActive(key, stage.c());

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 import io.processhub.MigrationStrategy;
 import io.processhub.PartitionToleranceStrategy;
@@ -14,8 +15,11 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Replication;
+import io.processhub.support.Seeds;
 import io.processhub.synchronization.Gossip;
 import org.jspecify.annotations.Nullable;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Entry points for randomized simulation runs, in which faults and client calls overlap
@@ -34,6 +38,16 @@ final class Chaos {
             Replication.Model.ACTIVE_PASSIVE, Replication.Signal.NONE);
 
     private Chaos() {
+    }
+
+    /** Run a simulation once per seed, and assert that some client calls completed. */
+    static void assertCallsComplete(int seeds, LongUnaryOperator run) {
+        assertThat(Seeds.sum(seeds, run)).as("completed client calls").isPositive();
+    }
+
+    private static int play(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
+            Consumer<RandomRun> setup) {
+        return run(seed, bug, tolerance, setup.andThen(RandomRun::play));
     }
 
     /**
@@ -70,30 +84,23 @@ final class Chaos {
 
     /** Run with frequent pauses, resumes and updates of children. */
     static int pausing(long seed, PartitionToleranceStrategy tolerance, boolean replicated) {
-        return run(seed, null, tolerance, (run) -> {
+        return play(seed, null, tolerance, (run) -> {
             if (replicated) {
                 run.simulation().setup().useRedundancy(WARM_STANDBY);
             }
             run.withPauses();
             run.withChanges();
-            run.play();
         });
     }
 
     /** Run with frequent updates of the children's arguments. */
     static int changing(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        return run(seed, bug, tolerance, (run) -> {
-            run.withChanges();
-            run.play();
-        });
+        return play(seed, bug, tolerance, RandomRun::withChanges);
     }
 
     /** Run with frequent stops. */
     static int stopping(long seed, @Nullable Bug bug) {
-        return run(seed, bug, new Divergence(), (run) -> {
-            run.withStops();
-            run.play();
-        });
+        return play(seed, bug, new Divergence(), RandomRun::withStops);
     }
 
     /**
@@ -106,10 +113,7 @@ final class Chaos {
 
     /** Run with the given synchronization strategy. */
     static int withSynchronization(long seed, PartitionToleranceStrategy tolerance, SynchronizationStrategy strategy) {
-        return run(seed, null, tolerance, (run) -> {
-            run.simulation().setup().useSynchronization(strategy);
-            run.play();
-        });
+        return play(seed, null, tolerance, (run) -> run.simulation().setup().useSynchronization(strategy));
     }
 
     /**
@@ -117,10 +121,7 @@ final class Chaos {
      * must end up where the oldest member's settings place it.
      */
     static int withDifferentSettings(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance) {
-        return run(seed, bug, tolerance, (run) -> {
-            run.simulation().setup().useDifferentSettings();
-            run.play();
-        });
+        return play(seed, bug, tolerance, (run) -> run.simulation().setup().useDifferentSettings());
     }
 
     /**
@@ -138,10 +139,9 @@ final class Chaos {
      * Run with operator actions: cordoning, uncordoning, weight changes and rebalancing.
      */
     static int withOperatorActions(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
-        return run(seed, null, tolerance, (run) -> {
+        return play(seed, null, tolerance, (run) -> {
             run.withOperators();
             run.simulation().setup().useRedundancy(redundancy);
-            run.play();
         });
     }
 
@@ -150,10 +150,7 @@ final class Chaos {
      * all members.
      */
     static int withArbiterFaults(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (run) -> {
-            run.faults().injectArbiterFaults();
-            run.play();
-        });
+        return play(seed, null, tolerance, (run) -> run.faults().injectArbiterFaults());
     }
 
     /**
@@ -161,10 +158,9 @@ final class Chaos {
      * write.
      */
     static int failingOver(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (run) -> {
+        return play(seed, null, tolerance, (run) -> {
             run.faults().injectArbiterFaults();
             run.faults().failOver();
-            run.play();
         });
     }
 
@@ -211,10 +207,7 @@ final class Chaos {
 
     /** Run with partial partitions in which a member can reach only the oldest member. */
     static int withPartialPartitions(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (run) -> {
-            run.withPartialPartitions();
-            run.play();
-        });
+        return play(seed, null, tolerance, RandomRun::withPartialPartitions);
     }
 
     /**
@@ -222,7 +215,7 @@ final class Chaos {
      * hello messages that may arrive after the goodbye.
      */
     static int withStoppingHubs(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (run) -> {
+        return play(seed, null, tolerance, (run) -> {
             // A lost goodbye would look like the crash of a member whose node is still
             // present.
             run.simulation().network().reliable();
@@ -231,7 +224,6 @@ final class Chaos {
                 .network()
                 .delayRule((from, to, message) -> (message instanceof Message.Hello && run.random().nextInt(3) == 0)
                         ? Duration.ofMillis(run.random().nextInt(3000)) : Duration.ZERO);
-            run.play();
         });
     }
 
@@ -288,19 +280,17 @@ final class Chaos {
 
     /** Run with many children that fail to start and are relocated to another member. */
     static int relocating(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy strategy) {
-        return run(seed, null, tolerance, (run) -> {
+        return play(seed, null, tolerance, (run) -> {
             run.simulation().setup().useRedundancy(strategy);
             run.simulation().setup().failStarts();
-            run.play();
         });
     }
 
     /** Run with start calls that wait for bean creation, which often fails. */
     static int awaiting(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (run) -> {
+        return play(seed, null, tolerance, (run) -> {
             run.simulation().client().awaitBuilt();
             run.simulation().setup().failStarts();
-            run.play();
         });
     }
 
@@ -309,22 +299,18 @@ final class Chaos {
      * threw to {@code thrown}.
      */
     static int withStrategyFaults(long seed, PartitionToleranceStrategy tolerance, Set<String> thrown) {
-        return run(seed, null, tolerance, (run) -> {
+        return play(seed, null, tolerance, (run) -> {
             run.simulation().setup().injectStrategyFaults(thrown);
             if (seed % 2 == 0) {
                 run.simulation().setup().useSynchronization(new Gossip());
             }
-            run.play();
         });
     }
 
     /** Run with the given redundancy strategy. */
     static int replicating(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
             RedundancyStrategy strategy) {
-        return run(seed, bug, tolerance, (run) -> {
-            run.simulation().setup().useRedundancy(strategy);
-            run.play();
-        });
+        return play(seed, bug, tolerance, (run) -> run.simulation().setup().useRedundancy(strategy));
     }
 
     /**

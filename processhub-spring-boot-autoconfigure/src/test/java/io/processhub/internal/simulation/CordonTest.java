@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -66,8 +67,7 @@ class CordonTest {
     @MethodSource
     void operatorActionsNeverLoseOrDuplicateChildren(PartitionToleranceStrategy tolerance,
             RedundancyStrategy redundancy) {
-        long answers = Seeds.sum(5, (seed) -> Chaos.withOperatorActions(seed, tolerance, redundancy));
-        assertThat(answers).as("completed client calls").isPositive();
+        assertCallsComplete(5, (seed) -> Chaos.withOperatorActions(seed, tolerance, redundancy));
     }
 
     static List<Arguments> operatorActionsNeverLoseOrDuplicateChildren() {

@@ -15,8 +15,7 @@ class FencedChildScenarioTest {
     @Test
     void fencedChildIsRestartedLocallyWithoutTakeover() {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(3, true));
-        ChildKey key = stage.child(stage.b(), stage.c());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.c());
         long epoch = stage.b().active().getOrDefault(key, 0L);
         stage.b().signal(new CoordinatorInput.ChildFenced(key, epoch, 1));
         stage.await("the next incarnation", () -> incarnation(stage, key) == 2);

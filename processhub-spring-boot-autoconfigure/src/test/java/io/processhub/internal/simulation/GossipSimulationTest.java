@@ -7,13 +7,12 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
-import io.processhub.support.Seeds;
 import io.processhub.synchronization.Gossip;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 /**
@@ -25,8 +24,7 @@ class GossipSimulationTest {
     @ParameterizedTest
     @MethodSource
     void invariantsHoldWithGossip(PartitionToleranceStrategy tolerance, SynchronizationStrategy gossip) {
-        long answers = Seeds.sum(5, (seed) -> Chaos.withSynchronization(seed, tolerance, gossip));
-        assertThat(answers).as("completed client calls").isPositive();
+        assertCallsComplete(5, (seed) -> Chaos.withSynchronization(seed, tolerance, gossip));
     }
 
     static Stream<Arguments> invariantsHoldWithGossip() {

@@ -17,8 +17,7 @@ final class HolderScenarios {
     }
 
     static void holderConfirmedByOne(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         stage.dropMessages(
                 (from, way) -> from == stage.a() && way.to(stage.c()) && VoterScenarios.isVote(way.message()));
         stage.advance(1500);
@@ -28,8 +27,7 @@ final class HolderScenarios {
     }
 
     static void holderFrozen(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.a());
         stage.b().pause(Duration.ofSeconds(8));
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.awaitActive(key, stage.a());
@@ -37,8 +35,7 @@ final class HolderScenarios {
     }
 
     static void staleHolderBack(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.a());
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.awaitActive(key, stage.a());
         stage.simulation().client().stop(stage.a(), List.of(key));

@@ -51,7 +51,12 @@ class HotSwapScenariosTest {
             return row != null && row.claimOf(this.to.id()) != null;
         }
 
-        void kill(SimNode node) {
+        boolean isFreezing() {
+            return this.from.children().isFreezing(this.key);
+        }
+
+        void killWhen(String what, Predicate<Move> condition, SimNode node) {
+            await(what, condition);
             this.stage.simulation().kill(node);
         }
 
@@ -60,68 +65,24 @@ class HotSwapScenariosTest {
     /** A fault that is injected during the migration. */
     enum MoveFault {
 
-        OLD_DIES_BEFORE_EXPORT {
-            @Override
-            void inject(Move move) {
-                move.await("frozen", (it) -> it.from().children().isFreezing(it.key()));
-                move.kill(move.from());
-            }
-        },
+        OLD_DIES_BEFORE_EXPORT, OLD_DIES_AFTER_EXPORT, NEW_DIES_BEFORE_IT_IS_ACTIVE, NEW_DIES_WITH_THE_CLAIM,
+        NEW_DIES_WHEN_IT_IS_ACTIVE, PREPARE_REQUEST_LOST, PREPARE_RESPONSE_LOST, UPDATES_LOST;
 
-        OLD_DIES_AFTER_EXPORT {
-            @Override
-            void inject(Move move) {
-                move.await("ended", (it) -> !it.from().running().containsKey(it.key()));
-                move.kill(move.from());
+        void inject(Move move) {
+            switch (this) {
+                case OLD_DIES_BEFORE_EXPORT -> move.killWhen("frozen", Move::isFreezing, move.from());
+                case OLD_DIES_AFTER_EXPORT ->
+                    move.killWhen("ended", (it) -> !it.from().running().containsKey(it.key()), move.from());
+                case NEW_DIES_BEFORE_IT_IS_ACTIVE -> move.killWhen("frozen", Move::isFreezing, move.to());
+                case NEW_DIES_WITH_THE_CLAIM -> move.killWhen("claimed", Move::isClaimedByNew, move.to());
+                case NEW_DIES_WHEN_IT_IS_ACTIVE ->
+                    move.killWhen("active", (it) -> it.to().running().containsKey(it.key()), move.to());
+                case PREPARE_REQUEST_LOST -> move.lose(Message.PrepareChildren.class::isInstance);
+                case PREPARE_RESPONSE_LOST -> move.lose(Message.ChildrenPrepared.class::isInstance);
+                case UPDATES_LOST ->
+                    move.lose((message) -> message instanceof Message.Records || message instanceof Message.Arrived);
             }
-        },
-
-        NEW_DIES_BEFORE_IT_IS_ACTIVE {
-            @Override
-            void inject(Move move) {
-                move.await("frozen", (it) -> it.from().children().isFreezing(it.key()));
-                move.kill(move.to());
-            }
-        },
-
-        NEW_DIES_WITH_THE_CLAIM {
-            @Override
-            void inject(Move move) {
-                move.await("claimed", Move::isClaimedByNew);
-                move.kill(move.to());
-            }
-        },
-
-        NEW_DIES_WHEN_IT_IS_ACTIVE {
-            @Override
-            void inject(Move move) {
-                move.await("active", (it) -> it.to().running().containsKey(it.key()));
-                move.kill(move.to());
-            }
-        },
-
-        PREPARE_REQUEST_LOST {
-            @Override
-            void inject(Move move) {
-                move.lose(Message.PrepareChildren.class::isInstance);
-            }
-        },
-
-        PREPARE_RESPONSE_LOST {
-            @Override
-            void inject(Move move) {
-                move.lose(Message.ChildrenPrepared.class::isInstance);
-            }
-        },
-
-        UPDATES_LOST {
-            @Override
-            void inject(Move move) {
-                move.lose((message) -> message instanceof Message.Records || message instanceof Message.Arrived);
-            }
-        };
-
-        abstract void inject(Move move);
+        }
 
     }
 

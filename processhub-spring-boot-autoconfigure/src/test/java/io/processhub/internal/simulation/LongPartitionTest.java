@@ -24,8 +24,7 @@ class LongPartitionTest {
     void childStoppedDuringThePartitionStaysStopped() {
         Seeds.run(SEEDS, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(3, true));
-            ChildKey key = stage.child(stage.c(), stage.b());
-            stage.run(key, stage.c());
+            ChildKey key = stage.runChild(stage.c(), stage.b());
             stage.simulation().sides().split(List.of(stage.c()), 300, 6000);
             stage.await("taken over", () -> stage.b().running().containsKey(key));
             stage.simulation().client().stop(stage.a(), List.of(key));

@@ -154,8 +154,7 @@ class LostVotersScenariosTest {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(1, true));
         SimNode d = stage.join();
         SimNode e = stage.join();
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         List<SimNode> enough = List.of(stage.a(), stage.b(), stage.c());
         stage.dropMessages((from, way) -> enough.contains(from) != enough.stream().anyMatch(way::to));
         stage.simulation().kill(e);

@@ -30,8 +30,7 @@ class OutdatedMemberTest {
             ScenarioCluster stage = new ScenarioCluster(seed, new Divergence());
             Simulation simulation = stage.simulation();
             simulation.setup().calmChildren();
-            ChildKey key = stage.child(stage.a(), stage.c());
-            stage.run(key, stage.a());
+            ChildKey key = stage.runChild(stage.a(), stage.c());
             // The pause delays the takeover, which then has the highest epoch.
             stage.c().pause(Duration.ofSeconds(10));
             simulation.sides().split(List.of(stage.c()), 5, 10);
@@ -75,8 +74,7 @@ class OutdatedMemberTest {
     void minorityThatWasPausedTogetherWaitsAfterEachPause() {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new Divergence());
         List<SimNode> paused = List.of(stage.join(), stage.join());
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         stage.simulation().sides().split(paused, 5, 10);
         for (int pause = 0; pause < 2; pause++) {
             paused.forEach((node) -> node.pause(Duration.ofSeconds(20)));
@@ -90,8 +88,7 @@ class OutdatedMemberTest {
     void pauseWithoutRemovalDoesNotDelayATakeover() {
         Seeds.run(2, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new Divergence());
-            ChildKey key = stage.child(stage.a(), stage.c());
-            stage.run(key, stage.a());
+            ChildKey key = stage.runChild(stage.a(), stage.c());
             stage.c().pause(Duration.ofSeconds(5));
             stage.simulation().kill(stage.a());
             stage.advance(8000);

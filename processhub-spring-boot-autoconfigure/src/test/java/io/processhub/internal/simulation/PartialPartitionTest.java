@@ -34,8 +34,7 @@ class PartialPartitionTest {
         Seeds.run(SEEDS, (seed) -> {
             ScenarioCluster stage = five(seed);
             SimNode secluded = stage.simulation().alive().getLast();
-            ChildKey key = stage.child(secluded, stage.b());
-            stage.run(key, secluded);
+            ChildKey key = stage.runChild(secluded, stage.b());
             stage.simulation().network().isolate(secluded, stage.simulation().alive(), Duration.ofSeconds(60));
             assertThat(stage.advanceUntil(17_000, () -> stage.b().active().containsKey(key)))
                 .as("taken over, seed %d", seed)

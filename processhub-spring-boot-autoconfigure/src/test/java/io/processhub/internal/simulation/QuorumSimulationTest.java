@@ -3,19 +3,18 @@ package io.processhub.internal.simulation;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
-import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Simulates clusters under the quorum strategies. */
@@ -26,39 +25,35 @@ class QuorumSimulationTest {
     /** Every mutant is detected within this many seeds, and most within a few. */
     private static final long MOST_SEEDS = 1000;
 
-    private static void play(int seeds, LongUnaryOperator run) {
-        assertThat(Seeds.sum(seeds, run)).as("completed client calls").isPositive();
-    }
-
     @ParameterizedTest
     @MethodSource("strategies")
     void childrenAreNeverActiveTwiceOrLostAndEpochsIncrease(PartitionToleranceStrategy tolerance) {
-        play(SEEDS, (seed) -> Chaos.runForSafety(seed, tolerance));
+        assertCallsComplete(SEEDS, (seed) -> Chaos.runForSafety(seed, tolerance));
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
     void invariantsHoldWhileMembersCompeteForChildren(PartitionToleranceStrategy tolerance) {
-        play(SEEDS / 2, (seed) -> Chaos.fight(seed, tolerance));
+        assertCallsComplete(SEEDS / 2, (seed) -> Chaos.fight(seed, tolerance));
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
     void invariantsHoldWhenMembersRestartAtNewAddresses(PartitionToleranceStrategy tolerance) {
-        play(SEEDS / 5, (seed) -> Chaos.withNewAddresses(seed, tolerance));
+        assertCallsComplete(SEEDS / 5, (seed) -> Chaos.withNewAddresses(seed, tolerance));
     }
 
     @ParameterizedTest
     @MethodSource("strategies")
     @Tag("extended")
     void invariantsHoldWhenMembersReachOnlyTheOldest(PartitionToleranceStrategy tolerance) {
-        play(SEEDS / 5, (seed) -> Chaos.withPartialPartitions(seed, tolerance));
+        assertCallsComplete(SEEDS / 5, (seed) -> Chaos.withPartialPartitions(seed, tolerance));
     }
 
     @Tag("extended")
     @Test
     void everyChildRunsAgainAfterStarvedMembersMerge() {
-        play(SEEDS, (seed) -> Chaos.starving(seed, new MajorityQuorum(5, true)));
+        assertCallsComplete(SEEDS, (seed) -> Chaos.starving(seed, new MajorityQuorum(5, true)));
     }
 
     static Stream<PartitionToleranceStrategy> strategies() {
@@ -70,7 +65,7 @@ class QuorumSimulationTest {
     @MethodSource
     @Tag("extended")
     void aClusterGrowsToSevenAndShrinksToOne(PartitionToleranceStrategy tolerance) {
-        play(SEEDS / 4, (seed) -> Chaos.growAndShrink(seed, tolerance));
+        assertCallsComplete(SEEDS / 4, (seed) -> Chaos.growAndShrink(seed, tolerance));
     }
 
     static Stream<PartitionToleranceStrategy> aClusterGrowsToSevenAndShrinksToOne() {

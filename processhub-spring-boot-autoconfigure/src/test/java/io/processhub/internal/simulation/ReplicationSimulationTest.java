@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -29,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
+import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -41,15 +41,11 @@ class ReplicationSimulationTest {
 
     private static final int SEEDS = 2;
 
-    private static void play(int seeds, LongUnaryOperator run) {
-        assertThat(Seeds.sum(seeds, run)).as("completed client calls").isPositive();
-    }
-
     @ParameterizedTest
     @MethodSource
     void configuredNumberOfReplicasRunsWithTheExpectedRoles(PartitionToleranceStrategy tolerance,
             RedundancyStrategy strategy) {
-        play(SEEDS, (seed) -> Chaos.replicating(seed, null, tolerance, strategy));
+        assertCallsComplete(SEEDS, (seed) -> Chaos.replicating(seed, null, tolerance, strategy));
     }
 
     static Stream<Arguments> configuredNumberOfReplicasRunsWithTheExpectedRoles() {
@@ -62,7 +58,7 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @MethodSource("tolerances")
     void childrenThatFailOnTheirOwnerAreRelocatedAndNeverRunTwice(PartitionToleranceStrategy tolerance) {
-        play(4 * SEEDS, (seed) -> Chaos.relocating(seed, tolerance, (seed % 2 == 0) ? new Singularity()
+        assertCallsComplete(4 * SEEDS, (seed) -> Chaos.relocating(seed, tolerance, (seed % 2 == 0) ? new Singularity()
                 : new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE)));
     }
 
@@ -125,7 +121,7 @@ class ReplicationSimulationTest {
     @ParameterizedTest
     @MethodSource("quorums")
     void invariantsHoldWhileMembersCompeteForTheActiveRole(PartitionToleranceStrategy tolerance) {
-        play(2 * SEEDS, (seed) -> Chaos.fightForRoles(seed, tolerance));
+        assertCallsComplete(2 * SEEDS, (seed) -> Chaos.fightForRoles(seed, tolerance));
     }
 
     static Stream<PartitionToleranceStrategy> quorums() {

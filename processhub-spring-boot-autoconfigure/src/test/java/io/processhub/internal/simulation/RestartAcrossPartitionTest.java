@@ -12,6 +12,7 @@ import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -24,10 +25,11 @@ class RestartAcrossPartitionTest {
      * One of three members is partitioned and replaced by a new member. Another voter
      * then crashes and restarts on the partitioned member's side.
      */
-    private static void oneBackBesideTheOutdated(PartitionToleranceStrategy tolerance) {
+    @ParameterizedTest
+    @MethodSource("twoOfThree")
+    void oneOfThreeRestartsOnTheOutdatedSide(PartitionToleranceStrategy tolerance) {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), tolerance);
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        stage.runChild(stage.a(), stage.b());
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.join();
         stage.simulation().kill(stage.c());
@@ -35,14 +37,8 @@ class RestartAcrossPartitionTest {
         stage.advance(15_000);
     }
 
-    @Test
-    void oneOfThreeRestartsOnTheOutdatedSideUnderMajorityQuorum() {
-        oneBackBesideTheOutdated(new MajorityQuorum(3, true));
-    }
-
-    @Test
-    void oneOfThreeRestartsOnTheOutdatedSideUnderStaticQuorum() {
-        oneBackBesideTheOutdated(new StaticQuorum(2, false));
+    static Stream<PartitionToleranceStrategy> twoOfThree() {
+        return Stream.of(new MajorityQuorum(3, true), new StaticQuorum(2, false));
     }
 
     /**
@@ -55,8 +51,7 @@ class RestartAcrossPartitionTest {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         stage.join();
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        stage.runChild(stage.a(), stage.b());
         stage.simulation().sides().split(List.of(stage.a(), stage.b()), 5, 10);
         stage.join();
         stage.join();
@@ -78,8 +73,7 @@ class RestartAcrossPartitionTest {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         SimNode e = stage.join();
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         List.of(d, e).forEach(stage.simulation()::kill);
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.advance(3000);
@@ -99,8 +93,7 @@ class RestartAcrossPartitionTest {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(5, true));
         SimNode d = stage.join();
         SimNode e = stage.join();
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        stage.runChild(stage.a(), stage.b());
         List.of(stage.c(), d, e).forEach(stage.simulation()::kill);
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.advance(3000);
@@ -120,8 +113,7 @@ class RestartAcrossPartitionTest {
     void epochsStayOrderedWhenAVoterRestartsWithASlowClock() {
         Seeds.run(8, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(3, true));
-            ChildKey key = stage.child(stage.b(), stage.a());
-            stage.run(key, stage.b());
+            ChildKey key = stage.runChild(stage.b(), stage.a());
             stage.simulation().sides().split(List.of(stage.a(), stage.c()), 5, 10);
             stage.awaitActive(key, stage.a());
             stage.simulation().kill(stage.c());

@@ -115,6 +115,13 @@ final class ScenarioCluster {
                 () -> this.simulation.alive().stream().allMatch((node) -> isClaimKnown(key, node)));
     }
 
+    /** Select a {@link #child} and {@link #run} it on its owner. */
+    ChildKey runChild(SimNode owner, SimNode next) {
+        ChildKey key = child(owner, next);
+        run(key, owner);
+        return key;
+    }
+
     private static boolean isClaimKnown(ChildKey key, SimNode node) {
         ChildRecord row = node.view().get(key);
         return row != null && !row.claims().isEmpty();

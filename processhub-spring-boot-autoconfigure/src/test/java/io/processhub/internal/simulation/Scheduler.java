@@ -69,10 +69,6 @@ final class Scheduler {
         at(this.now.plus(delay), action);
     }
 
-    long executed() {
-        return this.executed;
-    }
-
     /** Run the events that are due within the duration, and the check after each one. */
     void run(Duration duration, Runnable check) {
         Instant end = this.now.plus(duration);

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs randomized simulations, mostly under the divergence strategy. */
@@ -17,7 +18,7 @@ class SimulationTest {
 
     @Test
     void everyChildRunsOnceAfterOverlappingFaults() {
-        assertThat(Seeds.sum(SEEDS, (seed) -> Chaos.run(seed, null))).as("completed client calls").isPositive();
+        assertCallsComplete(SEEDS, (seed) -> Chaos.run(seed, null));
     }
 
     @Test
@@ -36,8 +37,7 @@ class SimulationTest {
 
     @Test
     void stoppedChildrenStayStoppedDespiteFaults() {
-        assertThat(Seeds.sum(SEEDS / 5, (seed) -> Chaos.stopping(seed, null))).as("completed client calls")
-            .isPositive();
+        assertCallsComplete(SEEDS / 5, (seed) -> Chaos.stopping(seed, null));
     }
 
     @Test

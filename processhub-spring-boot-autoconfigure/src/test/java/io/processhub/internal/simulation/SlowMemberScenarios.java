@@ -39,8 +39,7 @@ final class SlowMemberScenarios {
     }
 
     private static ChildKey run(ScenarioCluster stage, SimNode owner, SimNode next) {
-        ChildKey key = stage.child(owner, next);
-        stage.run(key, owner);
+        ChildKey key = stage.runChild(owner, next);
         return key;
     }
 

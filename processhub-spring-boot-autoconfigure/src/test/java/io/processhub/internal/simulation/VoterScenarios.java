@@ -34,8 +34,7 @@ final class VoterScenarios {
     }
 
     static void voterBackWithoutMemory(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.a());
         stage.simulation().sides().split(List.of(stage.a(), stage.c()), 5, 10);
         stage.awaitActive(key, stage.a());
         stage.simulation().kill(stage.c());
@@ -46,8 +45,7 @@ final class VoterScenarios {
     static void votersBackOneAfterTheOther(ScenarioCluster stage) {
         SimNode fourth = stage.join();
         stage.join();
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.a());
         stage.simulation().sides().split(List.of(stage.a(), stage.c(), fourth), 5, 10);
         stage.awaitActive(key, stage.a());
         List<SimNode> lost = List.of(stage.a(), stage.c(), fourth);
@@ -62,8 +60,7 @@ final class VoterScenarios {
     }
 
     static void voterBackAmongTheOutdated(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        stage.runChild(stage.b(), stage.a());
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.join();
         stage.join();
@@ -73,8 +70,7 @@ final class VoterScenarios {
     }
 
     static void voterLosesVoterSet(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         stage.simulation().sides().split(List.of(stage.a()), 5, 10);
         stage.awaitActive(key, stage.b());
         List<SimNode> lost = new ArrayList<>(List.of(stage.c()));
@@ -91,8 +87,7 @@ final class VoterScenarios {
     }
 
     static void winnersLost(ScenarioCluster stage) {
-        ChildKey key = stage.child(stage.b(), stage.a());
-        stage.run(key, stage.b());
+        ChildKey key = stage.runChild(stage.b(), stage.a());
         stage.simulation().sides().split(List.of(stage.a(), stage.c()), 5, 10);
         stage.awaitActive(key, stage.a());
         stage.simulation().kill(stage.a());
@@ -104,8 +99,7 @@ final class VoterScenarios {
 
     static void grantKnownToOne(ScenarioCluster stage) {
         SimNode holder = stage.join();
-        ChildKey key = stage.child(holder, stage.c());
-        stage.run(key, holder);
+        ChildKey key = stage.runChild(holder, stage.c());
         stage.dropMessages((from, way) -> from == stage.c() && way.to(stage.a()) && isVote(way.message()));
         stage.simulation().sides().split(List.of(holder), 5, 10);
         stage.awaitActive(key, stage.c());
@@ -120,8 +114,7 @@ final class VoterScenarios {
 
     static void grantKnownToNobody(ScenarioCluster stage) {
         SimNode holder = stage.join();
-        ChildKey key = stage.child(holder, stage.c());
-        stage.run(key, holder);
+        ChildKey key = stage.runChild(holder, stage.c());
         stage.dropMessages((from, way) -> from == stage.c() && way.to(stage.a()) && isVote(way.message()));
         stage.simulation().sides().split(List.of(holder), 5, 10);
         stage.awaitActive(key, stage.c());

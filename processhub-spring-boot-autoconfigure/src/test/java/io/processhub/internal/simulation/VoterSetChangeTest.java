@@ -180,8 +180,7 @@ class VoterSetChangeTest {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
             SimNode d = stage.join();
             SimNode e = stage.join();
-            ChildKey key = stage.child(stage.c(), stage.b());
-            stage.run(key, stage.c());
+            ChildKey key = stage.runChild(stage.c(), stage.b());
             boolean[] proposed = new boolean[1];
             boolean[] heard = new boolean[1];
             stage.simulation().network().delayRule((from, to, message) -> {

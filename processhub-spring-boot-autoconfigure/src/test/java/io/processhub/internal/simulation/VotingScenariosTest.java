@@ -60,8 +60,7 @@ class VotingScenariosTest {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), tolerance);
         SimNode d = stage.join();
         SimNode e = stage.join();
-        ChildKey key = stage.child(stage.a(), stage.b());
-        stage.run(key, stage.a());
+        ChildKey key = stage.runChild(stage.a(), stage.b());
         stage.simulation().sides().split(List.of(d, e), 5, 10);
         stage.advance(15_000);
         stage.simulation().sides().heal();
@@ -80,8 +79,7 @@ class VotingScenariosTest {
         long seed = Seeds.one();
         IntStream.range(0, 100).parallel().forEach((step) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
-            ChildKey key = stage.child(stage.a(), stage.b());
-            stage.run(key, stage.a());
+            ChildKey key = stage.runChild(stage.a(), stage.b());
             stage.c().drain();
             stage.await("c gone, step " + step, () -> !stage.c().isAlive());
             stage.advance(5000);
@@ -106,8 +104,7 @@ class VotingScenariosTest {
     void holderRequestsANewGrantAfterAnAbortedHandover() {
         Seeds.run(SEEDS, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
-            ChildKey key = stage.child(stage.a(), stage.b());
-            stage.run(key, stage.a());
+            ChildKey key = stage.runChild(stage.a(), stage.b());
             boolean[] asked = new boolean[1];
             stage.dropMessages((from, way) -> {
                 asked[0] |= way.message() instanceof VotingMessage.GrantRequest request
@@ -167,8 +164,7 @@ class VotingScenariosTest {
     void stopOnThePartitionedSideIsNotAcknowledged() {
         Seeds.run(SEEDS, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
-            ChildKey key = stage.child(stage.a(), stage.b());
-            stage.run(key, stage.a());
+            ChildKey key = stage.runChild(stage.a(), stage.b());
             stage.simulation().sides().split(List.of(stage.a()), 3000, 5000);
             stage.simulation().client().stop(stage.a(), List.of(key));
             stage.awaitActive(key, stage.b());
@@ -183,8 +179,7 @@ class VotingScenariosTest {
     void aPauseOfTwoSecondsMovesAndRestartsNothing() {
         Seeds.run(SEEDS, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new StaticQuorum(2, false));
-            ChildKey key = stage.child(stage.a(), stage.b());
-            stage.run(key, stage.a());
+            ChildKey key = stage.runChild(stage.a(), stage.b());
             long changes = stage.a().changes();
             stage.simulation()
                 .network()
@@ -207,8 +202,7 @@ class VotingScenariosTest {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
             stage.simulation().setup().useLease(new LeaseSettings(Duration.ofSeconds(5), false));
             SimNode d = stage.join();
-            ChildKey key = stage.child(d, stage.a());
-            stage.run(key, d);
+            ChildKey key = stage.runChild(d, stage.a());
             long changes = d.changes();
             for (int i = 0; i < 3000; i++) {
                 stage.advance(1);
@@ -275,8 +269,7 @@ class VotingScenariosTest {
         LongAdder answered = new LongAdder();
         Seeds.run(20, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
-            ChildKey key = stage.child(stage.c(), stage.b());
-            stage.run(key, stage.c());
+            ChildKey key = stage.runChild(stage.c(), stage.b());
             stage.simulation().sides().split(List.of(stage.c()), 300, 2000);
             stage.simulation().client().stop(stage.c(), List.of(key));
             stage.await("taken over", () -> stage.b().running().containsKey(key));
@@ -295,8 +288,7 @@ class VotingScenariosTest {
     void stopWinsOverTheStatusUpdatesOfADisconnectedHolder() {
         Seeds.run(SEEDS, (seed) -> {
             ScenarioCluster stage = new ScenarioCluster(seed, new MajorityQuorum(1, true));
-            ChildKey key = stage.child(stage.c(), stage.b());
-            stage.run(key, stage.c());
+            ChildKey key = stage.runChild(stage.c(), stage.b());
             stage.awaitRenewal(stage.c());
             stage.simulation().sides().split(List.of(stage.c()), 5, 10);
             stage.simulation().client().stop(stage.a(), List.of(key));

@@ -36,6 +36,8 @@ class CheckpointLaneTest {
 
     private final AtomicInteger refusals = new AtomicInteger();
 
+    private final CheckpointWriter lane = begin(CLAIM);
+
     private CheckpointWriter begin(StateClaim claim) {
         long version = this.store.open(claim).toCompletableFuture().join().version();
         CheckpointWriter lane = this.checkpoints.lane(claim, this.store);
@@ -60,15 +62,14 @@ class CheckpointLaneTest {
 
     @Test
     void onlyNewestCheckpointIsQueuedWhileWriteIsInFlight() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
-        lane.put(state(0));
+        this.lane.put(state(0));
         await().until(() -> this.store.saves() == 1);
         for (int i = 1; i <= 1_000; i++) {
-            lane.put(state(i));
+            this.lane.put(state(i));
         }
         this.store.release();
-        assertThat(lane.flush(LONG)).isTrue();
+        assertThat(this.lane.flush(LONG)).isTrue();
         assertThat(this.store.saves()).isEqualTo(2);
         assertThat(stored()).isEqualTo("1000");
         assertThat(this.checkpoints.counts()).isEqualTo(new CheckpointCounts(1_001, 2, 0, 0, 0, 0));
@@ -76,23 +77,21 @@ class CheckpointLaneTest {
 
     @Test
     void failedWriteIsRetried() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.fail(true);
-        lane.put(state(1));
+        this.lane.put(state(1));
         await().until(() -> this.store.saves() >= 2);
         this.store.fail(false);
-        assertThat(lane.flush(LONG)).isTrue();
+        assertThat(this.lane.flush(LONG)).isTrue();
         assertThat(stored()).isEqualTo("1");
         assertThat(this.checkpoints.counts().failed()).isPositive();
     }
 
     @Test
     void unwrittenCheckpointPassesToNextIncarnationOfSameClaim() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
-        lane.put(state(1));
-        assertThat(lane.flush(SHORT)).isFalse();
-        this.checkpoints.retain(lane);
+        this.lane.put(state(1));
+        assertThat(this.lane.flush(SHORT)).isFalse();
+        this.checkpoints.retain(this.lane);
         CheckpointWriter next = this.checkpoints.lane(CLAIM, this.store);
         assertThat(next.begin(0, () -> true, this::refused)).isEqualTo(state(1));
         next.put(state(2));
@@ -103,32 +102,29 @@ class CheckpointLaneTest {
 
     @Test
     void newerClaimDoesNotInheritUnwrittenCheckpoint() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
-        lane.put(state(1));
-        lane.flush(SHORT);
-        this.checkpoints.retain(lane);
+        this.lane.put(state(1));
+        this.lane.flush(SHORT);
+        this.checkpoints.retain(this.lane);
         StateClaim later = new StateClaim(CLAIM.key(), 7, 101);
         assertThat(this.checkpoints.lane(later, this.store).begin(0, () -> true, this::refused)).isNull();
     }
 
     @Test
     void inactiveChildWritesNothing() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.allowed.set(false);
-        lane.put(state(1));
-        lane.flush(LONG);
+        this.lane.put(state(1));
+        this.lane.flush(LONG);
         assertThat(this.store.saves()).isZero();
     }
 
     @Test
     void newerClaimFencesOlderOneWhichIsNotifiedOnce() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         begin(new StateClaim(CLAIM.key(), 7, 101));
-        lane.put(state(1));
+        this.lane.put(state(1));
         await().until(() -> this.refusals.get() == 1);
-        lane.put(state(2));
-        lane.flush(LONG);
+        this.lane.put(state(2));
+        this.lane.flush(LONG);
         assertThat(this.refusals).hasValue(1);
         assertThat(this.checkpoints.counts().refused()).isEqualTo(1);
         assertThat(stored()).isEqualTo("nothing");
@@ -136,31 +132,28 @@ class CheckpointLaneTest {
 
     @Test
     void aVersionThatTheStoreIsAheadOfIsSkipped() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.save(CLAIM, 50, state(50)).toCompletableFuture().join();
-        lane.put(state(1));
-        assertThat(lane.flush(LONG)).isTrue();
+        this.lane.put(state(1));
+        assertThat(this.lane.flush(LONG)).isTrue();
         assertThat(stored()).isEqualTo("1");
         assertThat(this.refusals).hasValue(0);
     }
 
     @Test
     void putAndAwaitWaitsForWrite() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
-        assertThat(lane.putAndAwait(state(1), LONG)).isTrue();
+        assertThat(this.lane.putAndAwait(state(1), LONG)).isTrue();
         assertThat(stored()).isEqualTo("1");
         this.store.hold();
-        assertThat(lane.putAndAwait(state(2), SHORT)).isFalse();
+        assertThat(this.lane.putAndAwait(state(2), SHORT)).isFalse();
     }
 
     @Test
     void putAndAwaitRetriesFailedWrite() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.fail(true);
         AtomicBoolean written = new AtomicBoolean();
         Thread child = Thread.ofVirtual().start(() -> {
             try {
-                written.set(lane.putAndAwait(state(1), LONG));
+                written.set(this.lane.putAndAwait(state(1), LONG));
             }
             catch (InterruptedException ex) {
                 Thread.currentThread().interrupt();
@@ -175,12 +168,11 @@ class CheckpointLaneTest {
 
     @Test
     void checkpointIsWrittenAfterPendingAwaitedWrite() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
-        assertThat(lane.putAndAwait(state(1), SHORT)).isFalse();
-        lane.put(state(2));
+        assertThat(this.lane.putAndAwait(state(1), SHORT)).isFalse();
+        this.lane.put(state(2));
         this.store.release();
-        assertThat(lane.flush(LONG)).isTrue();
+        assertThat(this.lane.flush(LONG)).isTrue();
         assertThat(stored()).isEqualTo("2");
         assertThat(this.store.saves()).isEqualTo(2);
     }
@@ -205,7 +197,6 @@ class CheckpointLaneTest {
             .mapToObj((i) -> begin(new StateClaim(ChildKey.of("far" + i), 7, 100)))
             .toList();
         CheckpointWriter queued = begin(new StateClaim(ChildKey.of("queued"), 7, 100));
-        CheckpointWriter late = begin(CLAIM);
         this.store.hold();
         far.forEach((lane) -> lane.put(state(0)));
         await().until(() -> this.store.saves() == Checkpoints.MAX_CONCURRENT_WRITES);
@@ -213,7 +204,7 @@ class CheckpointLaneTest {
         await().during(SHORT).until(() -> this.store.saves() == Checkpoints.MAX_CONCURRENT_WRITES);
         this.store.stopHolding();
         assertThat(queued.flush(LONG)).isTrue();
-        assertThat(late.putAndAwait(state(2), LONG)).isTrue();
+        assertThat(this.lane.putAndAwait(state(2), LONG)).isTrue();
         assertThat(stored()).isEqualTo("2");
         assertThat(this.store.saves()).isEqualTo(Checkpoints.MAX_CONCURRENT_WRITES + 2);
         this.store.release();
@@ -225,21 +216,19 @@ class CheckpointLaneTest {
 
     @Test
     void nextIncarnationReceivesCheckpointWrittenAfterItReadStore() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         long read = this.store.open(CLAIM).toCompletableFuture().join().version();
-        assertThat(lane.putAndAwait(state(1), LONG)).isTrue();
-        assertThat(lane.begin(read, () -> true, this::refused)).isEqualTo(state(1));
-        assertThat(lane.begin(read + 1, () -> true, this::refused)).isNull();
+        assertThat(this.lane.putAndAwait(state(1), LONG)).isTrue();
+        assertThat(this.lane.begin(read, () -> true, this::refused)).isEqualTo(state(1));
+        assertThat(this.lane.begin(read + 1, () -> true, this::refused)).isNull();
     }
 
     @Test
     void interruptDoesNotLoseFinalCheckpoint() throws Exception {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
-        lane.put(state(1));
+        this.lane.put(state(1));
         await().until(() -> this.store.saves() == 1);
         AtomicBoolean done = new AtomicBoolean();
-        Thread end = Thread.ofVirtual().start(() -> done.set(lane.flush(LONG) && Thread.interrupted()));
+        Thread end = Thread.ofVirtual().start(() -> done.set(this.lane.flush(LONG) && Thread.interrupted()));
         await().until(() -> end.getState() == Thread.State.TIMED_WAITING);
         end.interrupt();
         await().until(() -> !end.isInterrupted());
@@ -251,53 +240,49 @@ class CheckpointLaneTest {
 
     @Test
     void nextCheckpointIsWrittenAfterWriterDies() {
-        CheckpointWriter lane = begin(CLAIM);
         AtomicInteger asked = new AtomicInteger();
-        lane.begin(0, () -> {
+        this.lane.begin(0, () -> {
             if (asked.getAndIncrement() == 0) {
                 throw new IllegalStateException("as a test wants it");
             }
             return true;
         }, this::refused);
-        lane.put(state(1));
+        this.lane.put(state(1));
         // The writer thread throws, either now or while this thread waits.
         ConditionFactory patient = await().dontCatchUncaughtExceptions();
         patient.until(() -> asked.get() == 1);
         patient.until(() -> {
-            lane.put(state(2));
+            this.lane.put(state(2));
             return stored().equals("2");
         });
-        assertThat(lane.flush(LONG)).isTrue();
+        assertThat(this.lane.flush(LONG)).isTrue();
     }
 
     @Test
     void writeThatEndsWithItsChildDoesNotBlameTheLease() {
-        CheckpointWriter lane = begin(CLAIM);
         this.allowed.set(false);
-        lane.putForConfirmation(state(1), false);
-        assertThat(lane.awaitConfirmation(1, LONG, Duration.ZERO)).contains("stopped or replaced")
+        this.lane.putForConfirmation(state(1), false);
+        assertThat(this.lane.awaitConfirmation(1, LONG, Duration.ZERO)).contains("stopped or replaced")
             .doesNotContain("lease");
     }
 
     @Test
     void writeThatWaitsForASilentMemberIsConfirmedWithinTheGrace() {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
-        lane.putForConfirmation(state(1), false);
+        this.lane.putForConfirmation(state(1), false);
         Thread caller = Thread.currentThread();
         Thread.startVirtualThread(() -> {
             await().until(() -> caller.getState() != Thread.State.RUNNABLE);
             this.store.release();
         });
-        assertThat(lane.awaitConfirmation(1, Duration.ZERO, LONG)).isNull();
+        assertThat(this.lane.awaitConfirmation(1, Duration.ZERO, LONG)).isNull();
     }
 
     @Test
     void writeThatTimesOutNamesOnlyTheTimeout() {
-        CheckpointWriter lane = begin(CLAIM);
         this.store.hold();
-        lane.putForConfirmation(state(1), false);
-        assertThat(lane.awaitConfirmation(1, SHORT, Duration.ZERO))
+        this.lane.putForConfirmation(state(1), false);
+        assertThat(this.lane.awaitConfirmation(1, SHORT, Duration.ZERO))
             .isEqualTo("the store did not confirm it within 30 ms (processhub.save-timeout)");
         this.store.release();
     }
