@@ -3,6 +3,7 @@ package io.processhub.internal.entity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,7 @@ import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateClaim;
+import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.NetworkSwitch;
@@ -198,13 +200,15 @@ class PartitionedStateClusterTest {
         List<String> empty = withBalance(0, 0);
         assertThat(empty).isNotEmpty().doesNotContainAnyElementsOf(local);
         await().untilAsserted(() -> assertThat(this.losses).containsAll(
-                empty.stream().map((id) -> new StateLostEvent(ChildKey.of(id), StateLostEvent.Cause.NO_COPY)).toList())
-            .contains(new StateLostEvent(null, StateLostEvent.Cause.NO_COPY)));
+                empty.stream().map((id) -> new StateLostEvent(ChildKey.of(id), StateLostEvent.Cause.NO_COPY)).toList()));
+        // The loss of passivated entities is reported only after half a minute.
+        int summaries = LongRun.size(0, 1);
+        await().until(() -> Collections.frequency(this.losses, new StateLostEvent(null, StateLostEvent.Cause.NO_COPY)) >= summaries);
         assertThat(member(0).bean(MeterRegistry.class)
             .get("processhub.state.lost")
             .tag("cause", "no-copy")
             .functionCounter()
-            .count()).isGreaterThan(empty.size());
+            .count()).isGreaterThanOrEqualTo(empty.size() + summaries);
         assertThat(log).contains("Any saved state of child ordinary-");
         ReplicatedStateStore store = (ReplicatedStateStore) member(0).bean(StateSettings.class).store().memory();
         await().until(() -> local.stream().allMatch((id) -> store.peek(ChildKey.of(id)) != null));
