@@ -280,6 +280,39 @@
         <artifactId>spring-javaformat-maven-plugin</artifactId>
         <version>0.0.48</version>
       </plugin>
+      <!-- Runs one test JVM per core. Surefire's own "1C" has no upper limit, so it could exhaust the memory of
+           a machine with many cores. -DforkCount overrides the result. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <id>count-forks</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>cpu-count</goal>
+            </goals>
+            <configuration>
+              <cpuCount>processhub.tests.forks</cpuCount>
+            </configuration>
+          </execution>
+          <execution>
+            <id>at-most-six-forks</id>
+            <phase>process-test-classes</phase>
+            <goals>
+              <goal>regex-property</goal>
+            </goals>
+            <configuration>
+              <name>forkCount</name>
+              <value>${processhub.tests.forks}</value>
+              <regex>\d\d+|[7-9]</regex>
+              <replacement>6</replacement>
+              <failIfNoMatch>false</failIfNoMatch>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Declared in the root project so that "spring-boot:run" resolves there. -->
       <plugin>
         <groupId>org.springframework.boot</groupId>

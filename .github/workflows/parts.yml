@@ -60,4 +60,4 @@ jobs:
           name: test-reports-${{ matrix.part }}
           path: |
             **/target/*-reports/
-            sample-app/target/members/
+            **/target/members/

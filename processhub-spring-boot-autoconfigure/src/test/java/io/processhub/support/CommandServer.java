@@ -32,8 +32,6 @@ public final class CommandServer {
 
     public static void run(SpringApplicationBuilder application, String[] arguments,
             BiFunction<String[], ConfigurableApplicationContext, String> commands) throws IOException {
-        // The member must not outlive a test JVM that is killed.
-        ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> Runtime.getRuntime().halt(1));
         NetworkSwitch network = new NetworkSwitch(List.of(System.getProperty("test.members").split(",")));
         ConfigurableApplicationContext context = application.web(WebApplicationType.NONE)
             .initializers(network::install)

@@ -41,7 +41,7 @@ public class JvmCluster implements AutoCloseable {
 
     private final TestCluster cluster = new TestCluster();
 
-    private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
+    private final Map<Integer, TestJvm> processes = new ConcurrentHashMap<>();
 
     private final Path logs;
 
@@ -98,29 +98,25 @@ public class JvmCluster implements AutoCloseable {
         awaitConnected();
     }
 
-    private Process launch(int member, String... more) throws IOException {
-        List<String> options = new ArrayList<>(this.options);
-        options.add("-Dtest.port=" + commandPort(member));
-        options.add("-Dtest.members=" + IntStream.range(0, this.size)
+    private TestJvm launch(int member, String... more) throws IOException {
+        String addresses = IntStream.range(0, this.size)
             .mapToObj((i) -> "127.0.0.1:" + memberPort(i))
-            .collect(Collectors.joining(",")));
-        List<String> settings = new ArrayList<>(List.of("spring.main.banner-mode=off",
-                "logging.level.io.processhub=info", "processhub.cluster.name=" + this.cluster.name(),
-                "processhub.cluster.port=" + memberPort(member), "processhub.durability.store=jdbc",
-                "processhub.durability.initialize-schema=always"));
+            .collect(Collectors.joining(","));
+        List<String> settings = new ArrayList<>(
+                List.of(this.cluster.properties("processhub.cluster.port=" + memberPort(member),
+                        "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always")));
         if (this.size == 3
                 && this.properties.stream().noneMatch((property) -> property.contains("partition-tolerance"))) {
             settings.add("processhub.partition-tolerance.strategy=majority-quorum");
             settings.add("processhub.partition-tolerance.majority-quorum.initial-cluster-size=3");
         }
-        this.properties.forEach((own) -> settings.removeIf((preset) -> own.startsWith(preset.split("=", 2)[0] + "=")));
         settings.addAll(this.properties);
-        settings.addAll(List.of(more));
-        return TestJvm
-            .withClassPath(this.main, options, this.classPath,
-                    this.logs.resolve("start-" + this.starts++ + "-member-" + member + ".log"),
-                    settings.stream().map("--"::concat).toList())
-            .start();
+        return TestJvm.of(this.main)
+            .options(this.options.toArray(String[]::new))
+            .options("-Dtest.port=" + commandPort(member), "-Dtest.members=" + addresses)
+            .classPath(this.classPath)
+            .log(this.logs.resolve("start-" + this.starts++ + "-member-" + member + ".log"))
+            .start(TestCluster.merge(settings, more));
     }
 
     private int memberPort(int member) {
@@ -135,7 +131,7 @@ public class JvmCluster implements AutoCloseable {
         String all = String.valueOf(this.processes.size());
         eventually().alias("all members are connected")
             .failFast("A member has exited; see " + this.logs,
-                    () -> !this.processes.values().stream().allMatch(Process::isAlive))
+                    () -> !this.processes.values().stream().allMatch(TestJvm::isAlive))
             .until(() -> IntStream.of(running()).allMatch((member) -> all.equals(send(member, "members"))));
     }
 
@@ -145,10 +141,7 @@ public class JvmCluster implements AutoCloseable {
 
     /** Kill members with SIGKILL, all at the same moment. */
     public void kill(int... members) {
-        IntStream.of(members)
-            .mapToObj((member) -> Objects.requireNonNull(this.processes.remove(member)).destroyForcibly())
-            .toList()
-            .forEach((process) -> process.onExit().join());
+        TestJvm.kill(IntStream.of(members).mapToObj(this.processes::remove).toList());
     }
 
     /** Suspend a member's process for a while. */
@@ -159,15 +152,14 @@ public class JvmCluster implements AutoCloseable {
     }
 
     public void signal(int member, String signal) throws IOException, InterruptedException {
-        long pid = Objects.requireNonNull(this.processes.get(member)).pid();
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid).start().waitFor()).isZero();
+        this.processes.get(member).signal(signal);
     }
 
     /** Shut a member down with SIGTERM. */
     public void stop(int member) {
-        Process process = Objects.requireNonNull(this.processes.get(member));
-        process.destroy();
-        eventually().until(() -> !process.isAlive());
+        TestJvm jvm = this.processes.get(member);
+        jvm.terminate();
+        eventually().until(() -> !jvm.isAlive());
         this.processes.remove(member);
     }
 

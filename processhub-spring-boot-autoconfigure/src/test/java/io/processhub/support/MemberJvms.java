@@ -1,7 +1,6 @@
 package io.processhub.support;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -9,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -25,7 +24,7 @@ public final class MemberJvms implements AutoCloseable {
 
     public final DeploymentRecorder recorder = new DeploymentRecorder();
 
-    private final Map<String, Process> processes = new LinkedHashMap<>();
+    private final Map<String, TestJvm> processes = new LinkedHashMap<>();
 
     private final Path directory;
 
@@ -35,25 +34,21 @@ public final class MemberJvms implements AutoCloseable {
 
     /** Return the properties of a member; later ones replace earlier ones. */
     public String[] properties(String name, String... more) {
-        Map<String, String> byKey = new LinkedHashMap<>();
-        Stream
-            .of(this.cluster.properties("spring.main.web-application-type=none", "spring.application.name=shop",
-                    "spring.application.version=1", "test.member=" + name, "test.witness=" + this.recorder.port()),
-                    more)
-            .flatMap(Stream::of)
-            .forEach((property) -> byKey.put(property.substring(0, property.indexOf('=')), property));
-        return byKey.values().toArray(String[]::new);
+        return TestCluster.merge(
+                List.of(this.cluster.properties("spring.main.web-application-type=none", "spring.application.name=shop",
+                        "spring.application.version=1", "test.member=" + name, "test.witness=" + this.recorder.port())),
+                more);
     }
 
-    public Process start(String name, List<String> options, Map<String, String> environment, String... properties)
+    public TestJvm start(String name, String... properties) throws IOException {
+        return start(name, (jvm) -> jvm, properties);
+    }
+
+    public TestJvm start(String name, UnaryOperator<TestJvm.Builder> customizer, String... properties)
             throws IOException {
-        ProcessBuilder builder = TestJvm.builder(DeployedApplication.class, options, List.of(),
-                this.directory.resolve(name + ".log"),
-                Stream.of(properties(name, properties)).map("--"::concat).toList());
-        builder.environment().putAll(environment);
-        Process process = builder.start();
-        this.processes.put(name, process);
-        return process;
+        TestJvm jvm = customizer.apply(TestJvm.of(DeployedApplication.class)).start(properties(name, properties));
+        this.processes.put(name, jvm);
+        return jvm;
     }
 
     public void awaitUp(String name) {
@@ -73,15 +68,6 @@ public final class MemberJvms implements AutoCloseable {
         });
     }
 
-    public String log(String name) {
-        try {
-            return Files.readString(this.directory.resolve(name + ".log"));
-        }
-        catch (IOException ex) {
-            throw new UncheckedIOException(ex);
-        }
-    }
-
     /** Replace a file that the JVMs read, so that they never see a part of it. */
     public Path write(String name, String text) throws IOException {
         Path next = Files.writeString(this.directory.resolve(name + ".next"), text);
@@ -90,8 +76,8 @@ public final class MemberJvms implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        this.processes.values().forEach((process) -> process.destroyForcibly().onExit().join());
-        this.processes.keySet().forEach((name) -> System.out.println("--- " + name + "\n" + log(name)));
+        TestJvm.kill(this.processes.values());
+        this.processes.forEach((name, jvm) -> System.out.println("--- " + name + "\n" + jvm.log()));
         this.recorder.close();
     }
 

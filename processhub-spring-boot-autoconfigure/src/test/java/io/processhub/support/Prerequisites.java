@@ -17,7 +17,7 @@ public final class Prerequisites {
         }
     }
 
-    static RuntimeException missing(String message) {
+    public static RuntimeException missing(String message) {
         return Boolean.parseBoolean(System.getenv("CI")) ? new IllegalStateException(message)
                 : new TestAbortedException(message);
     }

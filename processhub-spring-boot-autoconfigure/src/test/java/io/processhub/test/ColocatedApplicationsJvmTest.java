@@ -3,20 +3,15 @@ package io.processhub.test;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.processhub.support.TestApplications;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -31,37 +26,18 @@ import static org.awaitility.Awaitility.await;
 @Tag("long")
 class ColocatedApplicationsJvmTest {
 
-    private final int port = FreePorts.first(10);
+    private final int port = FixedPlacement.ports();
 
-    private final List<Process> started = new ArrayList<>();
-
-    @TempDir
-    private Path directory;
-
-    private Path start(Class<?> application, String... settings) throws IOException {
-        Path log = this.directory.resolve("log-" + this.started.size());
-        List<String> arguments = new ArrayList<>(List.of("--processhub.cluster.port=" + this.port,
-                "--spring.main.web-application-type=none", "--spring.main.banner-mode=off"));
-        arguments.addAll(List.of(settings));
-        this.started.add(TestJvm.start(application, List.of("--sun-misc-unsafe-memory-access=allow"), List.of(), log,
-                arguments));
-        return log;
+    private TestJvm start(Class<?> application, String... settings) throws IOException {
+        return TestJvm.of(application)
+            .options("--sun-misc-unsafe-memory-access=allow")
+            .start(TestCluster.merge(List.of("processhub.cluster.port=" + this.port,
+                    "spring.main.web-application-type=none", "spring.main.banner-mode=off"), settings));
     }
 
-    @AfterEach
-    void end() throws InterruptedException {
-        for (Process process : this.started) {
-            process.destroyForcibly().waitFor();
-        }
-    }
-
-    private static void awaitLine(Path log, String text) {
-        await().atMost(TestApplications.LONG).untilAsserted(() -> assertThat(log).content().contains(text));
-    }
-
-    private static Stream<String> warnings(Path log) throws IOException {
-        return Files.readAllLines(log)
-            .stream()
+    private static Stream<String> warnings(TestJvm jvm) {
+        return jvm.log()
+            .lines()
             .filter((line) -> line.contains("WARN") || line.contains("ERROR"))
             // Hazelcast warns because its test JAR is on the class path.
             .filter((line) -> !line.contains("Classpath misconfiguration"));
@@ -69,33 +45,34 @@ class ColocatedApplicationsJvmTest {
 
     @Test
     void onlyInstancesOfSameApplicationJoinWithoutSpuriousWarnings() throws IOException {
-        try (ServerSocket silent = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress())) {
-            Path first = start(LiveApplication.class);
-            awaitLine(first, "Started LiveApplication");
-            Path second = start(LiveApplication.class);
-            Path another = start(Another.class);
-            awaitLine(second, "Started LiveApplication");
-            awaitLine(another, "Started " + getClass().getSimpleName() + "." + Another.class.getSimpleName());
-            assertThat(first).content().contains("members [127.0.0.1:" + (this.port + 1) + "]");
-            assertThat(second).content().containsPattern("members \\[127.0.0.1:\\d+, 127.0.0.1:\\d+]");
-            assertThat(another).content().containsPattern("members \\[127.0.0.1:\\d+]");
-            for (Path log : List.of(first, second, another)) {
-                await().atMost(Duration.ofSeconds(20))
-                    .untilAsserted(() -> assertThat(warnings(log)).singleElement()
+        try (ServerSocket silent = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress());
+                TestJvm first = start(LiveApplication.class)) {
+            first.awaitLog("Started LiveApplication");
+            try (TestJvm second = start(LiveApplication.class); TestJvm another = start(Another.class)) {
+                second.awaitLog("Started LiveApplication");
+                another.awaitLog("Started " + getClass().getSimpleName() + "." + Another.class.getSimpleName());
+                assertThat(first.log()).contains("members [127.0.0.1:" + (this.port + 1) + "]");
+                assertThat(second.log()).containsPattern("members \\[127.0.0.1:\\d+, 127.0.0.1:\\d+]");
+                assertThat(another.log()).containsPattern("members \\[127.0.0.1:\\d+]");
+                for (TestJvm jvm : List.of(first, second, another)) {
+                    await().untilAsserted(() -> assertThat(warnings(jvm)).singleElement()
                         .asString()
                         .contains("No member responds on port " + silent.getLocalPort()));
+                }
             }
         }
     }
 
     @Test
     void startupWaitingForMembersEndsOnSigterm() throws Exception {
-        Path log = start(LiveApplication.class, "--processhub.cluster.join.min-members=2",
-                "--processhub.cluster.join.max-wait=10m");
-        awaitLine(log, "Waiting for 2 members before starting children");
-        Process waiting = this.started.getFirst();
-        waiting.destroy();
-        assertThat(waiting.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        try (TestJvm waiting = start(LiveApplication.class, "processhub.cluster.join.min-members=2",
+                "processhub.cluster.join.max-wait=10m")) {
+            waiting.awaitLog("Waiting for 2 members before starting children");
+
+            waiting.terminate();
+
+            await().atMost(Duration.ofSeconds(20)).until(() -> !waiting.isAlive());
+        }
     }
 
     @SpringBootConfiguration

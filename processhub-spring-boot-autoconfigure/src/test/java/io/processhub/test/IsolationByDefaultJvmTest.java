@@ -1,6 +1,5 @@
 package io.processhub.test;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +20,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.aot.generate.GeneratedFiles;
 import org.springframework.aot.generate.InMemoryGeneratedFiles;
@@ -62,14 +60,12 @@ class IsolationByDefaultJvmTest {
     private static final String NAME = "name-" + UUID.randomUUID();
 
     @Test
-    void cachedContextsAndLiveApplicationDoNotJoinEachOther(@TempDir Path directory) throws Exception {
-        Path log = directory.resolve("log");
-        Process live = TestJvm.start(LiveApplication.class, List.of(), List.of(), log,
-                List.of("--spring.application.name=" + NAME, "--spring.main.web-application-type=none",
-                        "--spring.main.banner-mode=off", "--processhub.children[0].id=live",
-                        "--processhub.children[0].type=idle"));
-        try {
-            awaitResponse(live, log, "before: 1 member, [live]");
+    void cachedContextsAndLiveApplicationDoNotJoinEachOther() throws Exception {
+        try (TestJvm live = TestJvm.of(LiveApplication.class)
+            .start("spring.application.name=" + NAME, "spring.main.web-application-type=none",
+                    "spring.main.banner-mode=off", "processhub.children[0].id=live",
+                    "processhub.children[0].type=idle")) {
+            awaitResponse(live, "before: 1 member, [live]");
             ProcessHubTemplate one = hub(Plain.class);
             ProcessHubTemplate other = hub(WithAnotherBean.class);
             assertThat(one).isNotSameAs(other);
@@ -79,18 +75,15 @@ class IsolationByDefaultJvmTest {
                 assertThat(hub.members()).hasSize(1);
                 assertThat(hub.children(Scope.LOCAL)).hasSize(20).isEqualTo(hub.children());
             });
-            awaitResponse(live, log, "after: 1 member, [live]");
-        }
-        finally {
-            live.destroyForcibly().waitFor();
+            awaitResponse(live, "after: 1 member, [live]");
         }
     }
 
-    private static void awaitResponse(Process live, Path log, String answer) {
-        await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
-            live.outputWriter().write(answer.substring(0, answer.indexOf(':')) + "\n");
-            live.outputWriter().flush();
-            assertThat(log).content().contains(answer);
+    private static void awaitResponse(TestJvm live, String answer) {
+        await().pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
+            live.standardInput().write(answer.substring(0, answer.indexOf(':')) + "\n");
+            live.standardInput().flush();
+            assertThat(live.log()).contains(answer);
         });
     }
 

@@ -2,17 +2,18 @@ package io.processhub.versions;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.processhub.support.DeploymentRecorder;
 import io.processhub.support.MemberJvms;
+import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,7 +47,7 @@ class RollingDeploymentJvmTest {
 
     private final DeploymentRecorder recorder;
 
-    private final Deque<Process> members = new ArrayDeque<>();
+    private final Deque<TestJvm> members = new ArrayDeque<>();
 
     private int count;
 
@@ -62,7 +63,7 @@ class RollingDeploymentJvmTest {
         properties.addAll(version);
         properties.addAll(List.of("processhub.sources.interval=1s", "processhub.sources.stop-unlisted=true",
                 "processhub.migration.strategy=hot-swap", "processhub.migration.hot-swap.handover=true"));
-        this.members.add(this.jvms.start(name, List.of("-Xshare:auto"), Map.of(), properties.toArray(String[]::new)));
+        this.members.add(this.jvms.start(name, properties.toArray(String[]::new)));
         this.jvms.awaitUp(name);
     }
 
@@ -72,8 +73,9 @@ class RollingDeploymentJvmTest {
     private void replaceAll(List<String> version) throws Exception {
         for (int i = 0; i < 2; i++) {
             start(version);
-            this.members.getFirst().destroy();
-            assertThat(this.members.removeFirst().waitFor(30, TimeUnit.SECONDS)).isTrue();
+            TestJvm oldest = this.members.removeFirst();
+            oldest.terminate();
+            await().atMost(Duration.ofSeconds(30)).until(() -> !oldest.isAlive());
         }
     }
 

@@ -89,8 +89,7 @@ final class ShopScenario implements AutoCloseable {
                 "create table orders (" + id + ", cart varchar(99))", "create table copies (" + id + ", n bigint)",
                 "create index copied on copies (n)", "create table originals (n bigint primary key)");
         this.relay = new CommitRelay(url);
-        this.cluster = new JvmCluster("shop-faults/" + name, ShopMember.class, size.members(),
-                List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"),
+        this.cluster = new JvmCluster("shop-faults/" + name, ShopMember.class, size.members(), List.of(),
                 Stream.concat(Stream.of("spring.autoconfigure.exclude=", "processhub.hub-id=shop",
                         "spring.jpa.properties.hibernate.jdbc.batch_size=200", "processhub.restart.backoff.max=1s",
                         "processhub.cluster.heartbeat-timeout=5s", "spring.datasource.url=" + this.relay.url()),

@@ -101,7 +101,7 @@ class EurekaTest {
             List<ProcessHubTemplate> hubs = members.stream()
                 .map((member) -> member.getBean(ProcessHubTemplate.class))
                 .toList();
-            await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(hubs).allSatisfy((hub) -> {
+            await().untilAsserted(() -> assertThat(hubs).allSatisfy((hub) -> {
                 assertThat(hub.members()).hasSize(MEMBERS);
                 assertThat(owners(hub)).hasSize(CHILDREN).isEqualTo(owners(hubs.getFirst()));
                 // The first application that is ready runs all children until they are
@@ -113,8 +113,7 @@ class EurekaTest {
 
             members.stream()
                 .map((member) -> member.getBean(Caller.class))
-                .forEach((caller) -> await().atMost(Duration.ofSeconds(30))
-                    .ignoreExceptions()
+                .forEach((caller) -> await().ignoreExceptions()
                     .untilAsserted(
                             () -> assertThat(caller.reached(owners.keySet())).isEqualTo(owners(hubs.getFirst()))));
         }

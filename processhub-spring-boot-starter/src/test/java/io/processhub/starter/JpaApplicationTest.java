@@ -4,7 +4,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -94,8 +93,7 @@ class JpaApplicationTest {
                 }
             });
         });
-        await().atMost(Duration.ofMinutes(2))
-            .until(() -> hub.entities(Visits.class, Long.class).find("1").orElse(0L) == 2);
+        await().until(() -> hub.entities(Visits.class, Long.class).find("1").orElse(0L) == 2);
     }
 
     interface Visits {

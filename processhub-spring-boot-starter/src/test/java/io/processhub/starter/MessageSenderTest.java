@@ -93,10 +93,8 @@ class MessageSenderTest {
     }
 
     private void assertDelivered(String expected) {
-        await().atMost(Duration.ofMinutes(2))
-            .until(() -> context.getBean(JdbcTemplate.class)
-                .queryForList("select id from PROCESSHUB_MESSAGE")
-                .isEmpty());
+        await().until(
+                () -> context.getBean(JdbcTemplate.class).queryForList("select id from PROCESSHUB_MESSAGE").isEmpty());
         assertThat(this.hub.entities(Notes.class, String.class).find(this.id).orElse("")).isEqualTo(expected);
     }
 
@@ -200,8 +198,7 @@ class MessageSenderTest {
     @Test
     void messagesOfARunMethodKeepTheirOrder() {
         this.hub.start(ChildSpec.of(this.id, "writer", null)).join().orThrow();
-        await().atMost(Duration.ofMinutes(2))
-            .until(() -> this.hub.entities(Notes.class, String.class).find(this.id).orElse("").contains("new"));
+        await().until(() -> this.hub.entities(Notes.class, String.class).find(this.id).orElse("").contains("new"));
         assertDelivered("old new");
     }
 

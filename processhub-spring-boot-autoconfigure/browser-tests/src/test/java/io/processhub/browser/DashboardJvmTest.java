@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.TestCluster;
+import io.processhub.support.TestJvm;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +49,7 @@ class DashboardJvmTest {
 
     private final int thirdPort = FreePorts.first(1);
 
-    private Process third;
+    private TestJvm third;
 
     private Chromium browser;
 
@@ -58,13 +58,15 @@ class DashboardJvmTest {
     @BeforeAll
     void start() throws Exception {
         this.browser = Chromium.start();
-        List<String> cluster = List.of("processhub.cluster.name=" + UUID.randomUUID(),
-                "processhub.cluster.port=" + FreePorts.first(10), "processhub.cluster.join.mode=auto",
-                "processhub.hub-id=shop", "shop.reports=true", Shop.WRITABLE,
-                "management.endpoint.processhub.show-values=always");
-        this.members.add(Shop.start(with(cluster, "processhub.cluster.labels.imports=yes")));
-        this.third = startJvm(with(cluster, "server.port=" + this.thirdPort));
-        this.members.add(Shop.start(with(cluster)));
+        FixedPlacement.useFor(getClass().getName());
+        List<String> cluster = List
+            .of(new TestCluster().properties("processhub.cluster.join.mode=auto", "processhub.hub-id=shop",
+                    "shop.reports=true", Shop.WRITABLE, "management.endpoint.processhub.show-values=always"));
+        this.members.add(Shop.start(TestCluster.merge(cluster, "processhub.cluster.labels.imports=yes")));
+        this.third = TestJvm.of(ShopApplication.class)
+            .options("-Xmx512m")
+            .start(List.of(Shop.arguments(TestCluster.merge(cluster, "server.port=" + this.thirdPort))));
+        this.members.add(Shop.start(TestCluster.merge(cluster)));
         await().atMost(BrowserPage.TIMEOUT).until(() -> hub().members().size() == 3);
         List<ChildSpec> specs = new ArrayList<>(List.of(Shop.cart("cart-ada").tag("eu"), Shop.cart(HTML).tag(HTML),
                 Shop.cart(LONG), ChildSpec.of("supplier-import", "importer", null).requireLabel("imports", "yes")));
@@ -75,20 +77,6 @@ class DashboardJvmTest {
             .forEach(specs::add);
         hub().startAll(specs, StartOptions.defaults().timeout(BrowserPage.TIMEOUT)).join().orThrow();
         this.page = this.browser.page();
-    }
-
-    private static String[] with(List<String> properties, String... more) {
-        return Stream.concat(properties.stream(), Stream.of(more)).toArray(String[]::new);
-    }
-
-    private static Process startJvm(String... properties) throws IOException {
-        List<String> command = List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m",
-                "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                "-Dhazelcast.partition.count=" + Integer.getInteger("hazelcast.partition.count", 271), "-cp",
-                System.getProperty("java.class.path"), ShopApplication.class.getName());
-        return new ProcessBuilder(with(command, Shop.arguments(properties))).redirectErrorStream(true)
-            .redirectOutput(Path.of("target", "third-member.log").toFile())
-            .start();
     }
 
     @AfterEach
@@ -103,7 +91,7 @@ class DashboardJvmTest {
     @AfterAll
     void stop() {
         if (this.third != null) {
-            this.third.destroyForcibly().onExit().join();
+            this.third.kill();
         }
         if (this.browser != null) {
             this.browser.close();
@@ -277,7 +265,7 @@ class DashboardJvmTest {
         ofThird.awaitText("#live", "Live");
         this.page.open(url("#/overview"));
         this.page.awaitText("#totals", "on 3 members");
-        this.third.destroyForcibly();
+        this.third.kill();
         await().atMost(Duration.ofSeconds(15)).until(() -> this.page.text("#totals").endsWith("on 2 members"));
         ofThird.awaitText("#banner", "Connection lost");
         assertThat(ofThird.text("#live")).isEqualTo("Not live");

@@ -7,14 +7,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestCluster;
 import io.processhub.test.FreePorts;
 
 import org.springframework.boot.SpringApplication;
@@ -62,17 +61,14 @@ record Shop(ConfigurableApplicationContext context) implements AutoCloseable {
         List<String> excluded = Stream
             .concat(REACTIVE_TOMCAT.stream(), List.of(properties).contains(SECURED) ? Stream.of() : SECURITY.stream())
             .toList();
-        Map<String, String> byName = new LinkedHashMap<>();
-        Stream
-            .concat(Stream.of("spring.main.banner-mode=off", "server.address=127.0.0.1", "server.port=0",
-                    "server.shutdown=immediate", "spring.application.version=1.4.0",
-                    "spring.autoconfigure.exclude=" + String.join(",", excluded),
-                    "management.endpoints.web.exposure.include=processhub",
-                    "processhub.cluster.name=" + UUID.randomUUID(), "processhub.cluster.port=" + FreePorts.first(3),
-                    "processhub.cluster.join.mode=single", "processhub.restart.max-restarts=1",
-                    "processhub.restart.within=10m", "processhub.restart.backoff.initial=1ms"), Stream.of(properties))
-            .forEach((property) -> byName.put(property.split("=")[0], "--" + property));
-        return byName.values().toArray(String[]::new);
+        List<String> defaults = List.of("spring.main.banner-mode=off", "server.address=127.0.0.1", "server.port=0",
+                "server.shutdown=immediate", "spring.application.version=1.4.0",
+                "spring.autoconfigure.exclude=" + String.join(",", excluded),
+                "management.endpoints.web.exposure.include=processhub", "processhub.cluster.name=" + UUID.randomUUID(),
+                "processhub.cluster.port=" + FreePorts.first(3), "processhub.cluster.join.mode=single",
+                "processhub.restart.max-restarts=1", "processhub.restart.within=10m",
+                "processhub.restart.backoff.initial=1ms");
+        return Stream.of(TestCluster.merge(defaults, properties)).map("--"::concat).toArray(String[]::new);
     }
 
     static ChildSpec cart(String id) {

@@ -1,6 +1,5 @@
 package io.processhub.browser;
 
-import java.io.IOException;
 import java.time.Duration;
 
 import io.processhub.ChildContext;
@@ -27,11 +26,8 @@ class ShopApplication {
 
     static final String ERROR = "Unexpected <b>token</b> in line 12";
 
-    /** Run a member until its standard input closes, so that it ends with the test. */
-    static void main(String[] arguments) throws IOException {
+    static void main(String[] arguments) {
         SpringApplication.run(ShopApplication.class, arguments);
-        System.in.readAllBytes();
-        Runtime.getRuntime().halt(0);
     }
 
     @Bean

@@ -1,11 +1,8 @@
 package io.processhub.internal.actuate;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.tracing.Span;
@@ -22,10 +19,9 @@ import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -38,8 +34,7 @@ import static org.awaitility.Awaitility.await;
 class TracingJvmTest {
 
     private static ConfigurableApplicationContext start(String... properties) {
-        return new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-            .run(Stream.of(properties).map((property) -> "--" + property).toArray(String[]::new));
+        return TestApplications.run(new SpringApplicationBuilder(Application.class), properties);
     }
 
     private static String ask(ConfigurableApplicationContext context, String id, Span span) {
@@ -53,13 +48,13 @@ class TracingJvmTest {
 
     @Tag("long")
     @Test
-    void askAcrossJvmsPropagatesTrace(@TempDir Path directory) throws IOException {
+    void askAcrossJvmsPropagatesTrace() throws IOException {
         TestCluster cluster = new TestCluster();
-        Process other = TestJvm.start(OtherJvm.class, List.of(), List.of(), directory.resolve("log"),
-                List.of(cluster.properties()));
-        try (ConfigurableApplicationContext here = start(cluster.properties())) {
+        try (TestJvm other = TestJvm.of(Application.class)
+            .start(cluster.properties("spring.main.web-application-type=none"));
+                ConfigurableApplicationContext here = start(cluster.properties())) {
             ProcessHubTemplate hub = here.getBean(ProcessHubTemplate.class);
-            await().atMost(TestApplications.LONG).until(() -> hub.members().stream().filter(Member::isUp).count() == 2);
+            await().until(() -> hub.members().stream().filter(Member::isUp).count() == 2);
             hub.startAll(IntStream.range(0, 20).mapToObj((i) -> ChildSpec.of("c" + i, "traced", null)).toList())
                 .join()
                 .orThrow();
@@ -76,9 +71,6 @@ class TracingJvmTest {
                     here.getBean(MeterRegistry.class).get("processhub.message.send").tag("hub", "default").timer())
                 .satisfies((timer) -> assertThat(timer.count()).isEqualTo(1)));
         }
-        finally {
-            other.destroyForcibly().onExit().join();
-        }
     }
 
     @Test
@@ -92,27 +84,14 @@ class TracingJvmTest {
         }
     }
 
-    /**
-     * A second member, which exits when its standard input closes so that it cannot
-     * outlive the test.
-     */
-    static final class OtherJvm {
-
-        private OtherJvm() {
-        }
-
-        public static void main(String[] properties) throws IOException {
-            TracingJvmTest.start(properties);
-            int end = System.in.read();
-            Runtime.getRuntime().halt(Math.max(end, 0));
-        }
-
-    }
-
     @SpringBootConfiguration
     @EnableAutoConfiguration
     @Import(Traced.class)
     static class Application {
+
+        static void main(String[] arguments) {
+            SpringApplication.run(Application.class, arguments);
+        }
 
     }
 

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import javax.tools.ToolProvider;
@@ -42,36 +41,21 @@ class AotJvmTest {
     @ParameterizedTest
     @MethodSource("hubs")
     void childrenRunAndRespond(List<String> hubs) throws Exception {
-        List<String> arguments = Stream
-            .of(new TestCluster()
-                .properties(
-                        Stream
-                            .concat(hubs.stream(),
-                                    Stream.of("processhub.cluster.join.mode=single",
-                                            "spring.cloud.refresh.enabled=false"))
-                            .toArray(String[]::new)))
-            .map((property) -> "--" + property)
-            .toList();
+        String[] properties = new TestCluster().properties(
+                TestCluster.merge(hubs, "processhub.cluster.join.mode=single", "spring.cloud.refresh.enabled=false"));
+        List<String> arguments = Stream.of(properties).map("--"::concat).toList();
         process(arguments);
         compile();
-        Path log = part("log");
-        Process application = TestJvm.start(AotApplication.class, List.of("-Dspring.aot.enabled=true"),
-                List.of(part("classes"), part("resources")), log, arguments);
-        awaitEnd(application);
-        assertThat(log).content()
-            .contains("Starting AOT-processed AotApplication")
-            .contains((hubs.size() == 1) ? "only" : "games", "answers Answer[sum=42]", "a function has heard")
-            .doesNotContain("ERROR", "Full thread dump");
-    }
-
-    /**
-     * Wait for the process to exit. On timeout, dump its threads to its log and kill it.
-     */
-    private static void awaitEnd(Process application) throws Exception {
-        if (!application.waitFor(2, TimeUnit.MINUTES)) {
-            new ProcessBuilder("kill", "-QUIT", String.valueOf(application.pid())).start().waitFor();
-            application.waitFor(2, TimeUnit.SECONDS);
-            application.destroyForcibly().waitFor();
+        List<String> classPath = new ArrayList<>(List.of(part("classes").toString(), part("resources").toString()));
+        classPath.addAll(TestJvm.classPath());
+        try (TestJvm application = TestJvm.of(AotApplication.class)
+            .options("-Dspring.aot.enabled=true")
+            .classPath(classPath)
+            .start(arguments)) {
+            application.exitCode();
+            assertThat(application.log()).contains("Starting AOT-processed AotApplication")
+                .contains((hubs.size() == 1) ? "only" : "games", "answers Answer[sum=42]", "a function has heard")
+                .doesNotContain("ERROR");
         }
     }
 

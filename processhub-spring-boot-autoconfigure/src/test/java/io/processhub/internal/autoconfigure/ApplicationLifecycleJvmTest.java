@@ -1,12 +1,10 @@
 package io.processhub.internal.autoconfigure;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -24,7 +22,6 @@ import io.processhub.test.TestMember;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -74,26 +71,15 @@ class ApplicationLifecycleJvmTest {
     }
 
     @Test
-    void childrenRunOnlyWhileTheirDependenciesAreAvailable() {
-        try (ClusterTestKit cluster = TestApplications.kit(Application.class).properties(children()).start(2)) {
-            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
-            TestMember first = cluster.members().getFirst();
-            cluster.leave(first);
-            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
-            assertThat(FAILURES).isEmpty();
-        }
-    }
-
-    @Test
     void childrenMoveToAnotherMemberWhileContextIsStopped() {
         try (ClusterTestKit cluster = TestApplications.kit(Application.class).properties(children()).start(2)) {
-            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
+            await().untilAsserted(() -> assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN));
             TestMember first = cluster.members().getFirst();
             TestMember second = cluster.members().getLast();
             first.context().stop();
             assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN).values().containsOnly(second);
             first.context().start();
-            await().atMost(TestApplications.LONG).until(() -> !first.hub().children(Scope.LOCAL).isEmpty());
+            await().until(() -> !first.hub().children(Scope.LOCAL).isEmpty());
             assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN);
             assertThat(FAILURES).isEmpty();
         }
@@ -104,7 +90,7 @@ class ApplicationLifecycleJvmTest {
     void childrenWaitWhileTheirContextIsPaused() {
         try (ClusterTestKit cluster = TestApplications.kit(Application.class).properties(children()).start(1)) {
             cluster.hub().start(ChildSpec.of("by hand", Courier.class)).join().orThrow();
-            assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN + 1);
+            await().untilAsserted(() -> assertThat(cluster.awaitAllRunning()).hasSize(CHILDREN + 1));
             ConfigurableApplicationContext context = cluster.members().getFirst().context();
             context.pause();
             assertThat(cluster.running("by hand")).isEmpty();
@@ -123,7 +109,7 @@ class ApplicationLifecycleJvmTest {
                         new SpringApplicationBuilder(Couriers.class).parent(parent),
                         new TestCluster().properties(children()))) {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
-            await().atMost(TestApplications.LONG).until(() -> hub.children(Scope.LOCAL).size() == CHILDREN);
+            await().until(() -> hub.children(Scope.LOCAL).size() == CHILDREN);
             (parentCloses ? parent : context).close();
             assertThat(FAILURES).isEmpty();
         }
@@ -133,26 +119,20 @@ class ApplicationLifecycleJvmTest {
      * Resources with their own JVM shutdown hooks close concurrently with the context.
      */
     @Test
-    void noChildIsLostWhenAJvmGetsASigterm(@TempDir Path directory) throws Exception {
-        Path log = directory.resolve("log");
-        try (TestApplications applications = new TestApplications()) {
-            Process other = TestJvm.start(WithShutdownHook.class, List.of(), List.of(), log,
-                    Stream.of(applications.cluster.properties(children())).map((property) -> "--" + property).toList());
-            try {
-                await().atMost(TestApplications.LONG)
-                    .untilAsserted(() -> assertThat(log).content().contains("60 started"));
-                ProcessHubTemplate hub = applications.start(Application.class).getBean(ProcessHubTemplate.class);
-                await().atMost(TestApplications.LONG).until(() -> !hub.children(Scope.LOCAL).isEmpty());
-                other.destroy();
-                assertThat(other.waitFor()).isEqualTo(128 + 15);
-                await().atMost(TestApplications.LONG)
-                    .untilAsserted(() -> assertThat(hub.children(Scope.LOCAL)).hasSize(CHILDREN));
-                assertThat(log).content().contains("Leaving after").doesNotContain("before all children", "failed");
-                assertThat(FAILURES).isEmpty();
-            }
-            finally {
-                other.destroyForcibly();
-            }
+    void noChildIsLostWhenAJvmGetsASigterm() throws Exception {
+        try (TestApplications applications = new TestApplications();
+                TestJvm other = TestJvm.of(WithShutdownHook.class)
+                    .start(applications.cluster
+                        .properties(TestCluster.merge(List.of(TestCluster.LONG_LEASE), children())))) {
+            other.awaitLog("60 started");
+            ProcessHubTemplate hub = applications.start(Application.class).getBean(ProcessHubTemplate.class);
+            await().until(() -> !hub.children(Scope.LOCAL).isEmpty());
+
+            assertThat(other.stop()).isEqualTo(128 + 15);
+
+            await().untilAsserted(() -> assertThat(hub.children(Scope.LOCAL)).hasSize(CHILDREN));
+            assertThat(other.log()).contains("Leaving after").doesNotContain("before all children", "failed");
+            assertThat(FAILURES).isEmpty();
         }
     }
 

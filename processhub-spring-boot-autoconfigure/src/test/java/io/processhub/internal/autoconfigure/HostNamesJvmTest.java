@@ -3,10 +3,11 @@ package io.processhub.internal.autoconfigure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
 
+import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.support.MemberJvms;
+import io.processhub.support.TestCluster;
+import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -15,8 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.context.annotation.Bean;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * Members with their own bind addresses that list each other by host name. The JVMs
@@ -32,23 +34,23 @@ class HostNamesJvmTest {
     void membersMeetWhenANameResolvesLateAndWhenItsAddressChanges(@TempDir Path directory) throws Exception {
         try (MemberJvms members = new MemberJvms(directory)) {
             Path hosts = members.write("hosts", "");
-            start(members, hosts, "one", "127.0.0.11", "test.children=" + CHILDREN);
-            Process two = start(members, hosts, "two", "127.0.0.12");
+            TestJvm one = start(members, hosts, "one", "127.0.0.11", "test.children=" + CHILDREN);
+            TestJvm two = start(members, hosts, "two", "127.0.0.12");
             members.awaitRunning(CHILDREN, "one");
             members.awaitUp("two");
-            assertThat(members.log("one")).containsOnlyOnce("has reached none of its peers")
+            assertThat(one.log()).containsOnlyOnce("has reached none of its peers")
                 .contains("two.test:" + members.cluster.port() + " (unknown host)");
 
             members.write("hosts", "127.0.0.11 one.test\n127.0.0.12 two.test\n");
             members.awaitRunning(CHILDREN, "one", "two");
-            await().until(() -> members.log("one").contains("has now reached its peers"));
+            one.awaitLog("has now reached its peers");
 
-            two.destroy();
+            two.terminate();
             members.awaitRunning(CHILDREN, "one");
             members.write("hosts", "127.0.0.11 one.test\n127.0.0.13 two.test\n");
-            start(members, hosts, "moved", "two.test");
+            TestJvm moved = start(members, hosts, "moved", "two.test");
             members.awaitRunning(CHILDREN, "one", "moved");
-            assertThat(members.log("moved")).contains("runs on 127.0.0.13:").doesNotContain("WARN ");
+            assertThat(moved.log()).contains("runs on 127.0.0.13:").doesNotContain("WARN ");
             assertThat(members.recorder.violations()).noneMatch((fault) -> fault.contains("runs twice"));
         }
     }
@@ -79,22 +81,32 @@ class HostNamesJvmTest {
             Path hosts = members.write("hosts", "127.0.0.11 one.test\n127.0.0.12 one.test\n");
             start(members, hosts, "one", "127.0.0.11", "test.children=" + CHILDREN);
             members.awaitRunning(CHILDREN, "one");
-            start(members, hosts, "two", "127.0.0.12");
+            TestJvm two = start(members, hosts, "two", "127.0.0.12");
             members.awaitRunning(CHILDREN, "one", "two");
-            assertThat(members.log("two")).doesNotContain("has reached none of its peers");
+            assertThat(two.log()).doesNotContain("has reached none of its peers");
         }
     }
 
-    private static Process start(MemberJvms members, Path hosts, String name, String bindAddress, String... more)
+    private static TestJvm start(MemberJvms members, Path hosts, String name, String bindAddress, String... more)
             throws IOException {
         String peers = "one.test:%1$d,two.test:%1$d".formatted(members.cluster.port());
-        String[] properties = Stream
-            .concat(Stream.of(more),
-                    Stream.of("processhub.cluster.bind-address=" + bindAddress,
-                            "processhub.cluster.join.members=" + peers))
-            .toArray(String[]::new);
-        return members.start(name, List.of("-Djdk.net.hosts.file=" + hosts, "-Dsun.net.inetaddr.ttl=0",
-                "-Dsun.net.inetaddr.negative.ttl=0"), Map.of(), properties);
+        return members.start(name,
+                (jvm) -> jvm.options("-Djdk.net.hosts.file=" + hosts, "-Dsun.net.inetaddr.ttl=0",
+                        "-Dsun.net.inetaddr.negative.ttl=0"),
+                TestCluster.merge(List.of("processhub.cluster.bind-address=" + bindAddress,
+                        "processhub.cluster.join.members=" + peers,
+                        "spring.main.sources=" + FrequentMerges.class.getName()), more));
+    }
+
+    /** Searches for other clusters every second instead of every five seconds. */
+    static class FrequentMerges {
+
+        @Bean
+        HazelcastMember.Starter starter() {
+            return (config) -> HazelcastMember.start(config.setProperty("hazelcast.merge.first.run.delay.seconds", "1")
+                .setProperty("hazelcast.merge.next.run.delay.seconds", "1"));
+        }
+
     }
 
 }

@@ -5,8 +5,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +26,7 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
 import io.processhub.support.TestDatabase;
 import io.processhub.support.TestJvm;
 import jakarta.servlet.http.HttpServlet;
@@ -35,7 +34,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -62,9 +60,6 @@ class SigtermJvmTest {
 
     private static final int WRITERS = 4;
 
-    @TempDir
-    Path directory;
-
     @Test
     void workInProgressFinishes() throws Exception {
         terminate(1);
@@ -85,13 +80,10 @@ class SigtermJvmTest {
                 HttpClient client = HttpClient.newHttpClient()) {
             JdbcTemplate sql = postgres.jdbc();
             sql.execute("create table batch (child text, number int); create table note (text text)");
-            String[] properties = Stream.concat(Stream.of(more), Stream.of("test.database=" + postgres.url()))
-                .toArray(String[]::new);
-            Path log = this.directory.resolve("log");
-            Process jvm = TestJvm.start(WebApplication.class, List.of(), List.of(), log,
-                    Stream.of(members.cluster.properties(properties)).map("--"::concat).toList());
-            try {
-                await().atMost(TestApplications.LONG).until(() -> !notes(sql, "port %").isEmpty());
+            String[] properties = TestCluster.merge(List.of(TestCluster.LONG_LEASE, "test.database=" + postgres.url()),
+                    more);
+            try (TestJvm jvm = TestJvm.of(WebApplication.class).start(members.cluster.properties(properties))) {
+                await().until(() -> !notes(sql, "port %").isEmpty());
                 List<ConfigurableApplicationContext> others = IntStream.range(0, remaining)
                     .mapToObj((_) -> members.start(Application.class, properties))
                     .toList();
@@ -111,13 +103,11 @@ class SigtermJvmTest {
                     .sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
                     .thenApply(HttpResponse::body);
                 CompletableFuture<String> reply = hub.ask("parent", "start", String.class, TestApplications.LONG);
-                await().atMost(TestApplications.LONG)
-                    .until(() -> notes(sql, "waiting").size() == 2 && lastBatches(sql).size() == WRITERS);
-                jvm.destroy();
-                assertThat(jvm.waitFor(TestApplications.LONG)).isTrue();
+                await().until(() -> notes(sql, "waiting").size() == 2 && lastBatches(sql).size() == WRITERS);
+                jvm.stop();
 
                 int last = lastBatches(sql).stream().mapToInt(Integer::intValue).max().orElseThrow();
-                await().atMost(TestApplications.LONG).until(() -> lastBatches(sql).stream().allMatch((n) -> n > last));
+                await().until(() -> lastBatches(sql).stream().allMatch((n) -> n > last));
                 assertSoftly((softly) -> {
                     softly
                         .assertThat(
@@ -134,17 +124,14 @@ class SigtermJvmTest {
                 });
             }
             finally {
-                jvm.destroyForcibly().waitFor();
-                System.out.println(Files.readString(log));
                 members.killAll();
             }
         }
     }
 
     private static void awaitTakingChildren(ProcessHubTemplate hub, int members, int up) {
-        await().atMost(TestApplications.LONG)
-            .until(() -> hub.quorum().held() && hub.members().size() == members
-                    && hub.members().stream().filter((member) -> member.isUp()).count() == up);
+        await().until(() -> hub.quorum().held() && hub.members().size() == members
+                && hub.members().stream().filter((member) -> member.isUp()).count() == up);
     }
 
     private static List<String> notes(JdbcTemplate sql, String pattern) {

@@ -2,9 +2,8 @@ package io.processhub.internal.autoconfigure;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
@@ -12,6 +11,7 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.support.DeployedApplication;
 import io.processhub.support.MemberJvms;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestJvm;
 import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,10 +26,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("extended")
 class TrainingRunJvmTest {
 
-    private static final List<String> TRAINING = List.of("-Dspring.context.exit=onRefresh");
+    private static final UnaryOperator<TestJvm.Builder> TRAINING = (jvm) -> jvm
+        .options("-Dspring.context.exit=onRefresh");
 
     @Test
-    void trainingRunsDoNotJoinCluster(@TempDir Path directory) throws Exception {
+    void trainingRunsDoNotJoinClusterAndNeedNoDatabase(@TempDir Path directory) throws Exception {
         try (MemberJvms members = new MemberJvms(directory);
                 ConfigurableApplicationContext live = TestApplications
                     .run(new SpringApplicationBuilder(DeployedApplication.class), members.properties("live"))) {
@@ -45,36 +46,24 @@ class TrainingRunJvmTest {
 
                 });
 
-            Process byDefault = members.start("default", TRAINING, Map.of());
+            TestJvm byDefault = members.start("default", TRAINING);
             // The live member occupies the port that this one is configured to use.
-            Process listed = members.start("listed", TRAINING, Map.of(),
-                    "processhub.cluster.join.members=127.0.0.1:" + members.cluster.port());
-            Process checkpoint = members.start("checkpoint", List.of("-Dspring.context.checkpoint=onRefresh"),
-                    Map.of());
-
-            assertThat(List.of(exitCode(byDefault), exitCode(listed), exitCode(checkpoint))).containsExactly(0, 0, 1);
-            assertThat(joined).isEmpty();
-            assertThat(members.log("default")).contains("Training run");
-            assertThat(members.log("checkpoint")).contains("APPLICATION FAILED TO START", "spring.context.checkpoint");
-        }
-    }
-
-    @Test
-    void trainingRunNeedsNoDatabase(@TempDir Path directory) throws Exception {
-        try (MemberJvms members = new MemberJvms(directory)) {
-            Process training = members.start("training", TRAINING, Map.of(),
+            TestJvm listed = members.start("listed", TRAINING,
+                    "processhub.cluster.join.members=127.0.0.1:" + members.cluster.port(),
                     "spring.main.sources=" + TestApplications.Database.class.getName() + ","
                             + ApplicationFaultsClusterTest.Counter.class.getName(),
                     "test.database=jdbc:postgresql://127.0.0.1:" + FreePorts.first(1) + "/absent",
                     "processhub.durability.store=jdbc", "processhub.durability.initialize-schema=always",
                     "processhub.partition-tolerance.strategy=database");
-            assertThat(exitCode(training)).as(members.log("training")).isZero();
-        }
-    }
+            TestJvm checkpoint = members.start("checkpoint",
+                    (jvm) -> jvm.options("-Dspring.context.checkpoint=onRefresh"));
 
-    private static int exitCode(Process process) throws InterruptedException {
-        assertThat(process.waitFor(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        return process.exitValue();
+            assertThat(List.of(byDefault.exitCode(), listed.exitCode(), checkpoint.exitCode())).containsExactly(0, 0,
+                    1);
+            assertThat(joined).isEmpty();
+            assertThat(byDefault.log()).contains("Training run");
+            assertThat(checkpoint.log()).contains("APPLICATION FAILED TO START", "spring.context.checkpoint");
+        }
     }
 
 }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -26,6 +25,8 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.metrics.HubMeters;
 import io.processhub.support.DeployedApplication;
 import io.processhub.support.MemberJvms;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,14 +73,14 @@ class CrashingChildJvmTest {
 
     private void assertQuarantined(List<String> victims, String fault, RestartPolicy.Mode mode) throws IOException {
         try (MemberJvms jvms = new MemberJvms(this.directory)) {
-            List<Process> processes = new ArrayList<>();
+            List<TestJvm> processes = new ArrayList<>();
             for (String name : victims) {
-                processes.add(jvms.start(name, List.of("-XX:+ExitOnOutOfMemoryError"), Map.of(), "test.fault=" + fault,
-                        "spring.main.sources=" + Culprit.class.getName()));
+                processes.add(jvms.start(name, (jvm) -> jvm.options("-XX:+ExitOnOutOfMemoryError"),
+                        "test.fault=" + fault, "spring.main.sources=" + Culprit.class.getName()));
             }
-            try (ConfigurableApplicationContext context = new SpringApplicationBuilder(DeployedApplication.class,
-                    Culprit.class, Actuator.class)
-                .run(Stream.of(jvms.properties("last", "test.fault=none")).map("--"::concat).toArray(String[]::new))) {
+            try (ConfigurableApplicationContext context = TestApplications.run(
+                    new SpringApplicationBuilder(DeployedApplication.class, Culprit.class, Actuator.class),
+                    jvms.properties("last", "test.fault=none"))) {
                 ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
                 await().until(() -> hub.members().stream().filter(Member::isUp).count() == victims.size() + 1);
                 hub.startAll(IntStream.range(0, HEALTHY)
@@ -91,7 +92,7 @@ class CrashingChildJvmTest {
                 String id = idThatReachesThisMemberLast(hub);
                 var _ = hub
                     .startAll(List.of(ChildSpec.of(id, Culprit.class).restart(RestartPolicy.DEFAULT.withMode(mode))));
-                await().until(() -> processes.stream().noneMatch(Process::isAlive));
+                await().until(() -> processes.stream().noneMatch(TestJvm::isAlive));
                 await().until(() -> jvms.recorder.running().containsKey(id) || isParked(hub, id));
 
                 assertThat(jvms.recorder.running()).as("children that were started").doesNotContainKey(id);

@@ -1,10 +1,7 @@
 package io.processhub.internal.child;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -12,10 +9,10 @@ import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ApplicationContext;
@@ -32,21 +29,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 class SystemExitJvmTest {
 
     @Test
-    void shutdownDoesNotWaitForChildThatCalledExit(@TempDir Path directory) throws Exception {
-        Path log = directory.resolve("log");
-        Process jvm = TestJvm.start(Application.class, List.of(), List.of(), log,
-                List.of("--spring.main.web-application-type=none", "--processhub.cluster.join.mode=single",
-                        "--processhub.cluster.name=" + directory.getFileName(),
-                        "--processhub.cluster.bind-address=127.0.0.1"));
-        try {
-            assertThat(jvm.waitFor(2, TimeUnit.MINUTES)).isTrue();
-            assertThat(Files.readString(log)).contains("Hub default: Leaving after")
-                .doesNotContain("before all children were handed over")
-                .doesNotContain("after it was asked to stop");
-            assertThat(jvm.exitValue()).isEqualTo(3);
-        }
-        finally {
-            jvm.destroyForcibly();
+    void shutdownDoesNotWaitForChildThatCalledExit() throws Exception {
+        try (TestJvm jvm = TestJvm.of(Application.class)
+            .start(new TestCluster().properties("spring.main.web-application-type=none",
+                    "processhub.cluster.join.mode=single"))) {
+            assertThat(jvm.exitCode()).isEqualTo(3);
+            assertThat(jvm.log()).contains("Hub default: Leaving after")
+                .doesNotContain("before all children were handed over", "after it was asked to stop");
         }
     }
 

@@ -1,13 +1,10 @@
 package io.processhub.internal.monitor;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.support.TestCluster;
@@ -15,9 +12,6 @@ import io.processhub.support.TestJvm;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -31,33 +25,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 class VirtualThreadSchedulerTunerJvmTest {
 
     @Test
-    void queuedThreadsRunAfterCarrierIsAdded(@TempDir Path directory) throws Exception {
-        assertThat(run(BlockedCarrier.class, directory)).content().contains("all resumed: true");
+    void queuedThreadsRunAfterCarrierIsAdded() throws IOException {
+        assertPrints(start(BlockedCarrier.class), "all resumed: true");
     }
 
     @Test
-    void noCarrierIsAddedForPauseSeenByOneCheck(@TempDir Path directory) throws Exception {
-        assertThat(run(BriefPause.class, directory)).content().contains("carriers after one check: 1");
+    void noCarrierIsAddedForPauseSeenByOneCheck() throws IOException {
+        assertPrints(start(BriefPause.class), "carriers after one check: 1");
     }
 
-    @ParameterizedTest
-    @CsvSource({ "-Djdk.virtualThreadScheduler.maxPoolSize=3, 3", "-Dadd-carriers=false, 1" })
-    void theSchedulerGrowsOnlyAsFarAsAllowed(String option, int carriers, @TempDir Path directory) throws Exception {
-        assertThat(run(Saturated.class, directory, option)).content().contains("parallelism: " + carriers + ".");
-    }
-
-    /** Run the class in a JVM with one carrier thread, and return its log file. */
-    private static Path run(Class<?> main, Path directory, String... options) throws Exception {
-        Path log = directory.resolve("log");
-        Process jvm = TestJvm.start(main,
-                Stream.concat(Stream.of("-Djdk.virtualThreadScheduler.parallelism=1"), Stream.of(options)).toList(),
-                List.of(), log, List.of());
-        try {
-            assertThat(jvm.waitFor(Duration.ofMinutes(1))).isTrue();
-            return log;
+    @Test
+    void theSchedulerGrowsOnlyAsFarAsAllowed() throws IOException {
+        try (TestJvm limited = start(Saturated.class, "-Djdk.virtualThreadScheduler.maxPoolSize=3");
+                TestJvm disabled = start(Saturated.class, "-Dadd-carriers=false")) {
+            assertPrints(limited, "parallelism: 3.");
+            assertPrints(disabled, "parallelism: 1.");
         }
-        finally {
-            jvm.destroyForcibly();
+    }
+
+    /** Start a JVM with one carrier thread. */
+    private static TestJvm start(Class<?> main, String... options) throws IOException {
+        return TestJvm.of(main).options("-Djdk.virtualThreadScheduler.parallelism=1").options(options).start();
+    }
+
+    private static void assertPrints(TestJvm jvm, String text) {
+        try (jvm) {
+            jvm.exitCode();
+            assertThat(jvm.log()).contains(text);
         }
     }
 

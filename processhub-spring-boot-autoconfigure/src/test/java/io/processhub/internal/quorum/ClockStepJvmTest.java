@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.processhub.Member;
@@ -15,6 +15,7 @@ import io.processhub.support.LongRun;
 import io.processhub.support.MemberJvms;
 import io.processhub.support.Prerequisites;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +41,7 @@ class ClockStepJvmTest {
     @Test
     void aStepMovesNoChildAndLaterMembersShareTheClusterTime(@TempDir Path directory) throws Exception {
         try (MemberJvms members = new MemberJvms(directory)) {
-            members.start("oldest", List.of(), clock(members.write("oldest.clock", "+0")), "test.children=" + CHILDREN);
+            members.start("oldest", clock(members.write("oldest.clock", "+0")), "test.children=" + CHILDREN);
             members.awaitRunning(CHILDREN, "oldest");
             try (ConfigurableApplicationContext local = TestApplications
                 .run(new SpringApplicationBuilder(DeployedApplication.class), members.properties("local"))) {
@@ -60,8 +61,7 @@ class ClockStepJvmTest {
                 }
 
                 // The order of versions in a deployment must not follow the local clock.
-                members.start("new", List.of(), clock(members.write("new.clock", "-86400")),
-                        "spring.application.version=2");
+                members.start("new", clock(members.write("new.clock", "-86400")), "spring.application.version=2");
                 await().until(() -> hub.members().size() == 3);
                 assertThat(hub.localMember().application().isOutdatedBy(hub.members().getLast().application()))
                     .as("the version that started last is the newer one")
@@ -71,11 +71,11 @@ class ClockStepJvmTest {
         }
     }
 
-    /** Return the environment of a JVM whose wall clock has the offset in this file. */
-    private static Map<String, String> clock(Path offset) throws IOException {
-        return Map.of("LD_PRELOAD", libfaketime().toString(), "FAKETIME_TIMESTAMP_FILE", offset.toString(),
-                "FAKETIME_CACHE_DURATION", "1", "FAKETIME_DONT_FAKE_MONOTONIC", "1", "FAKETIME_FORCE_MONOTONIC_FIX",
-                "0");
+    /** Give the wall clock of a JVM the offset in this file. */
+    private static UnaryOperator<TestJvm.Builder> clock(Path offset) throws IOException {
+        List<String> variables = List.of("LD_PRELOAD=" + libfaketime(), "FAKETIME_TIMESTAMP_FILE=" + offset,
+                "FAKETIME_CACHE_DURATION=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0");
+        return (jvm) -> jvm.environment(variables);
     }
 
     private static Path libfaketime() throws IOException {

@@ -1,6 +1,5 @@
 package io.processhub.internal.quorum;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -15,10 +14,8 @@ import io.processhub.support.ClientWorkload;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestJvm;
-import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -42,24 +39,20 @@ class PausedJvmTest {
     private final ClientWorkload workload = new ClientWorkload();
 
     @Test
-    void allChildrenRespondAfterEachDoublePause(@TempDir Path directory) throws Exception {
-        int port = FreePorts.first(FixedPlacement.PORTS);
+    void allChildrenRespondAfterEachDoublePause() throws Exception {
+        int port = FixedPlacement.ports();
         try (ChaosHubs hubs = hubs(port); ScheduledExecutorService clock = Executors.newScheduledThreadPool(1)) {
             ProcessHubTemplate caller = hubs.join().template;
             hubs.join();
-            Process paused = TestJvm.start(Paused.class, List.of(), List.of(), directory.resolve("log"),
-                    List.of(String.valueOf(port)));
-            try {
-                await().atMost(Duration.ofMinutes(2))
-                    .until(() -> caller.quorum().held() && caller.quorum().visible() == 3);
+            try (TestJvm paused = TestJvm.of(Paused.class).start(List.of(String.valueOf(port)))) {
+                await().until(() -> caller.quorum().held() && caller.quorum().visible() == 3);
                 this.workload.start(caller, CHILDREN, SOON).join().orThrow();
                 clock.scheduleWithFixedDelay(() -> this.workload.call(caller), 0, 200, TimeUnit.MILLISECONDS);
                 for (int i = 0; i < TIMES; i++) {
-                    await("the other JVM has its share").atMost(Duration.ofMinutes(2))
-                        .until(() -> hubs.members()
-                            .stream()
-                            .mapToInt((member) -> member.workers.running().size())
-                            .sum() < CHILDREN * 4 / 5);
+                    await("the other JVM has its share").until(() -> hubs.members()
+                        .stream()
+                        .mapToInt((member) -> member.workers.running().size())
+                        .sum() < CHILDREN * 4 / 5);
                     assertThat(
                             new ProcessBuilder("sh", "-ec", TWO_PAUSES, String.valueOf(paused.pid())).start().waitFor())
                         .isZero();
@@ -67,9 +60,6 @@ class PausedJvmTest {
                 }
                 System.out
                     .println("Figures of " + TIMES + " double pauses: " + this.workload.successfulCalls() + " answers");
-            }
-            finally {
-                paused.destroyForcibly();
             }
         }
     }
@@ -87,17 +77,12 @@ class PausedJvmTest {
         return hubs;
     }
 
-    /**
-     * The third member. It exits with the test's JVM, which holds its standard input
-     * open.
-     */
+    /** The third member, which runs until it is killed. */
     static final class Paused {
 
         public static void main(String[] args) throws Exception {
-            try (ChaosHubs hubs = hubs(Integer.parseInt(args[0]))) {
-                hubs.join();
-                System.in.readAllBytes();
-            }
+            hubs(Integer.parseInt(args[0])).join();
+            Thread.currentThread().join();
         }
 
     }
