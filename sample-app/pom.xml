@@ -111,8 +111,19 @@
   </dependencies>
 
   <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>../processhub-spring-boot-autoconfigure/src/test/resources</directory>
+        <includes>
+          <include>META-INF/services/org.junit.*</include>
+        </includes>
+      </testResource>
+    </testResources>
     <plugins>
-      <!-- The tests share the library's fixture that builds an earlier release. -->
+      <!-- The tests share the library's fixtures for database servers and member JVMs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -127,20 +138,19 @@
               <testIncludes>
                 <include>io/processhub/deployed/**/*.java</include>
                 <include>io/processhub/sample/**/*.java</include>
+                <include>io/processhub/support/DatabaseServer.java</include>
+                <include>io/processhub/support/FixedPlacement.java</include>
+                <include>io/processhub/support/PostgresServer.java</include>
+                <include>io/processhub/support/Prerequisites.java</include>
                 <include>io/processhub/support/PreviousRelease.java</include>
+                <include>io/processhub/support/TestApplications.java</include>
+                <include>io/processhub/support/TestCluster.java</include>
+                <include>io/processhub/support/TestDefaultsExtension.java</include>
+                <include>io/processhub/support/TestJvm.java</include>
               </testIncludes>
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Some tests wait for a quorum, which favors more forks, but the first application start in each JVM takes as long as
-               most other starts combined. -->
-          <forkCount>2</forkCount>
-        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -172,7 +182,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>1</forkCount>
           <systemPropertyVariables>
+            <!-- Most conditions send HTTP requests, which take processor time from the members. -->
+            <processhub.tests.poll-millis>100</processhub.tests.poll-millis>
             <!-- For tests that start members as separate processes. -->
             <sample.jar>${project.build.directory}/${project.build.finalName}.jar</sample.jar>
             <build.started>${maven.build.timestamp}</build.started>
@@ -204,12 +217,12 @@
               <execution>
                 <id>default</id>
                 <configuration>
-                  <forkCount>2</forkCount>
+                  <forkCount>${forkCount}</forkCount>
                   <excludes>
                     <exclude>**/FaultSuiteIT.java</exclude>
                     <exclude>**/IncidentIT.java</exclude>
                     <exclude>**/DeploymentIT.java</exclude>
-                    <exclude>**/DurableIT.java</exclude>
+                    <exclude>**/ImportIT.java</exclude>
                     <exclude>**/SlowMembersIT.java</exclude>
                     <exclude>**/RollingUpgradeIT.java</exclude>
                     <!-- Run by .ci/soak. -->
@@ -228,7 +241,7 @@
                     <include>**/FaultSuiteIT.java</include>
                     <include>**/IncidentIT.java</include>
                     <include>**/DeploymentIT.java</include>
-                    <include>**/DurableIT.java</include>
+                    <include>**/ImportIT.java</include>
                     <include>**/SlowMembersIT.java</include>
                     <include>**/RollingUpgradeIT.java</include>
                   </includes>

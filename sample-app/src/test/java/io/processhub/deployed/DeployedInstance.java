@@ -11,7 +11,6 @@ import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.sample.SampleApplication;
-import io.processhub.sample.Tethered;
 
 import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.SpringApplication;
@@ -36,7 +35,6 @@ public final class DeployedInstance {
      * application.
      */
     static void main(String[] arguments) throws IOException {
-        Tethered.premain("");
         ServerSocket proxy = new ServerSocket(5432, 50, InetAddress.getLoopbackAddress());
         Thread.ofPlatform().daemon().start(() -> relay(proxy, arguments[1], Integer.parseInt(arguments[2])));
         if (arguments[0].equals("web")) {

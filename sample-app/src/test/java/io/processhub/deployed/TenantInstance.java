@@ -20,7 +20,6 @@ import io.processhub.deployed.DeployedInstance.WebTier;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.sample.SampleApplication;
-import io.processhub.sample.Tethered;
 
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.SpringApplication;
@@ -47,7 +46,6 @@ public final class TenantInstance {
 
     /** The arguments are the role, followed by those of the application. */
     static void main(String[] arguments) {
-        Tethered.premain("");
         if (arguments[0].equals("web")) {
             SpringApplication.run(new Class<?>[] { WebTier.class, Deposits.class, TenantCalls.class }, arguments);
         }

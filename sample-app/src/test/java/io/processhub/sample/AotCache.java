@@ -6,11 +6,10 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 
+import io.processhub.support.TestJvm;
 import io.processhub.test.FreePorts;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,65 +24,67 @@ final class AotCache {
     private static final Path FOLDER = Path.of("target",
             "quick-start-" + System.getProperty("build.started", "pid" + ProcessHandle.current().pid()));
 
-    private static final List<String> OPTIONS = prepare();
+    private static final Path CACHE = FOLDER.resolve("sample.aot").toAbsolutePath();
+
+    private static final List<String> CLASS_PATH = prepare();
 
     private AotCache() {
     }
 
-    /** Return the JVM options that select the cache and the class path. */
-    static List<String> options() {
-        return OPTIONS;
+    /**
+     * Prepare a JVM that uses the cache. It has Hazelcast's default number of partitions,
+     * instead of the small one of the tests.
+     */
+    static TestJvm.Builder jvm(Class<?> main) {
+        return jvm(main, CLASS_PATH).options("-XX:AOTCache=" + CACHE);
+    }
+
+    private static TestJvm.Builder jvm(Class<?> main, List<String> classPath) {
+        return TestJvm.of(main)
+            .classPath(classPath)
+            .options("-XX:+ExitOnOutOfMemoryError", "-Dhazelcast.partition.count=271");
     }
 
     private static List<String> prepare() {
         try {
             Files.createDirectories(FOLDER);
-            Path options = FOLDER.resolve("options");
+            Path entries = FOLDER.resolve("class-path");
             try (FileChannel lock = FileChannel.open(FOLDER.resolve("lock"), StandardOpenOption.CREATE,
                     StandardOpenOption.WRITE); FileLock _ = lock.lock()) {
-                if (!Files.exists(options)) {
-                    String classPath = String.join(":", jars(System.getProperty("java.class.path").split(":")));
-                    Path cache = FOLDER.resolve("sample.aot").toAbsolutePath();
-                    train(cache, classPath);
-                    Files.write(options, List.of("-XX:AOTCache=" + cache, "-cp", classPath));
+                if (!Files.exists(entries)) {
+                    List<String> classPath = TestJvm.classPath().stream().map(AotCache::jar).toList();
+                    train(classPath);
+                    Files.write(entries, classPath);
                 }
             }
-            return Files.readAllLines(options);
+            return Files.readAllLines(entries);
         }
-        catch (IOException | InterruptedException ex) {
+        catch (IOException ex) {
             throw new IllegalStateException("Failed to build the AOT cache", ex);
         }
     }
 
-    private static List<String> jars(String[] classPath) {
-        List<String> jars = new ArrayList<>();
-        for (String entry : classPath) {
-            jars.add(Files.isDirectory(Path.of(entry)) ? jar(entry, jars.size() + ".jar") : entry);
+    private static String jar(String entry) {
+        if (!Files.isDirectory(Path.of(entry))) {
+            return entry;
         }
-        return jars;
-    }
-
-    private static String jar(String folder, String name) {
-        String jar = FOLDER.resolve(name).toAbsolutePath().toString();
+        String jar = FOLDER.resolve(TestJvm.classPath().indexOf(entry) + ".jar").toAbsolutePath().toString();
         int failed = ToolProvider.findFirst("jar")
             .orElseThrow()
-            .run(System.out, System.err, "--create", "--file", jar, "-C", folder, ".");
-        assertThat(failed).as("jar of " + folder).isZero();
+            .run(System.out, System.err, "--create", "--file", jar, "-C", entry, ".");
+        assertThat(failed).as("jar of " + entry).isZero();
         return jar;
     }
 
     /** Perform the training run, which exits once the context has been refreshed. */
-    private static void train(Path cache, String classPath) throws IOException, InterruptedException {
-        Path log = FOLDER.resolve("start.log");
-        List<String> command = new ArrayList<>(SampleJvm.java());
-        command.addAll(List.of("-XX:AOTCacheOutput=" + cache, "-Dspring.context.exit=onRefresh", "-cp", classPath,
-                Tethered.class.getName(), "--server.port=0", "--sample.directory=" + FOLDER.resolve("data"),
-                "--processhub.cluster.port=" + FreePorts.first(10)));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        assertThat(process.waitFor(2, TimeUnit.MINUTES)).as("training run has exited; log:%n%s", Files.readString(log))
-            .isTrue();
-        assertThat(process.exitValue()).as("exit code; log:%n%s", Files.readString(log)).isZero();
-        assertThat(cache).isNotEmptyFile();
+    private static void train(List<String> classPath) throws IOException {
+        try (TestJvm training = jvm(SampleApplication.class, classPath)
+            .options("-XX:AOTCacheOutput=" + CACHE, "-Dspring.context.exit=onRefresh")
+            .start("server.port=0", "sample.directory=" + FOLDER.resolve("data"),
+                    "processhub.cluster.port=" + FreePorts.first(10))) {
+            assertThat(training.exitCode()).withFailMessage(training::ending).isZero();
+        }
+        assertThat(CACHE).isNotEmptyFile();
     }
 
 }

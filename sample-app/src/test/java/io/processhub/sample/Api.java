@@ -11,11 +11,17 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import io.processhub.support.TestJvm;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** A client for a member's REST API. */
 record Api(String base) {
@@ -23,6 +29,8 @@ record Api(String base) {
     private static final HttpClient CLIENT = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
 
     private static final JsonMapper JSON = new JsonMapper();
+
+    private static final Pattern ADDRESS = Pattern.compile("Uptime monitor is listening on (\\S+)");
 
     /**
      * An HTTP response. Absent headers are empty, and {@code body()} returns a missing
@@ -43,6 +51,14 @@ record Api(String base) {
             return StreamSupport.stream(body().path(name).spliterator(), false);
         }
 
+    }
+
+    /** Wait until a member is listening, and return a client for it. */
+    static Api of(TestJvm jvm) {
+        await().until(() -> !jvm.isAlive() || ADDRESS.matcher(jvm.log()).find());
+        Matcher address = ADDRESS.matcher(jvm.log());
+        assertThat(address.find()).withFailMessage(jvm::ending).isTrue();
+        return new Api(address.group(1));
     }
 
     Response get(String path) {

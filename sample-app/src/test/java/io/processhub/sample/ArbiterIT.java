@@ -1,30 +1,43 @@
 package io.processhub.sample;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 import io.processhub.sample.SampleCluster.Node;
+import io.processhub.support.PostgresServer;
+import io.processhub.support.Prerequisites;
+import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Pauses and kills member JVMs that use PostgreSQL as their arbiter. */
 @Tag("long")
 class ArbiterIT {
 
+    private static final Duration INTERVAL = Duration.ofMillis(200);
+
+    /** The offset of the database's clock, in a file that the server's user can read. */
+    private final Path clock = Path.of(System.getProperty("java.io.tmpdir"), "processhub-clock-" + UUID.randomUUID());
+
     @AutoClose
-    private final PostgresServer postgres = PostgresServer.startWithSettableClockOrSkip();
+    private final PostgresServer postgres = startWithSettableClock();
 
     @AutoClose
     private final Target target = new Target();
@@ -41,11 +54,32 @@ class ArbiterIT {
     ArbiterIT() throws IOException {
     }
 
+    /**
+     * Use this server only in short tests: libfaketime allocates memory in signal
+     * handlers, which can crash it.
+     */
+    private PostgresServer startWithSettableClock() throws IOException {
+        String library = Shell.run(List.of("ls /usr/lib/*/faketime/libfaketime.so.1 | tail -1")).strip();
+        Prerequisites.require(library.startsWith("/"), "requires the Debian package faketime");
+        setClockOffset(0);
+        this.clock.toFile().deleteOnExit();
+        return PostgresServer.startOrSkip("127.0.0.1", "LD_PRELOAD=" + library, "FAKETIME_TIMESTAMP_FILE=" + this.clock,
+                "FAKETIME_NO_CACHE=1", "DONT_FAKE_MONOTONIC=1");
+    }
+
+    private void setClockOffset(int seconds) throws IOException {
+        Path next = Files.writeString(Path.of(this.clock + ".next"), "%+d%n".formatted(seconds));
+        Files.move(next, this.clock, StandardCopyOption.ATOMIC_MOVE);
+    }
+
     @Test
     void theSurvivorKeepsItsChildrenAfterTheDatabaseClockSteppedBack() throws Exception {
         List<Node> nodes = start(2);
         Set<String> moving = this.target.calls().calledBy(nodes.getFirst().id());
-        this.postgres.setClockOffset(Duration.ofSeconds(-30));
+        setClockOffset(-30);
+        await().until(() -> this.postgres.jdbc()
+            .queryForObject("select extract(epoch from now())::bigint",
+                    Long.class) < Instant.now().getEpochSecond() - 25);
         long since = System.nanoTime();
         nodes.getFirst().jvm().kill();
         awaitAllOn(nodes.getLast(), since, "a clock step and a kill");
@@ -55,7 +89,7 @@ class ArbiterIT {
     @Test
     void aPausedMemberTakesOverWhenTheOtherIsKilledJustBeforeItResumes() throws Exception {
         List<Node> nodes = start(2);
-        SampleJvm other = nodes.getLast().jvm();
+        TestJvm other = nodes.getLast().jvm();
         int logged = other.log().length();
         nodes.getFirst().jvm().pause();
         Trial.hold(Duration.ofMillis(1400));
@@ -80,11 +114,11 @@ class ArbiterIT {
                 assertThat(pauses.get()).isPositive();
             }
         }
-        QuorumIT.assertNeverTwoAtOnce(this.target, this.monitors);
+        this.target.assertNeverTwoAtOnce(this.monitors);
         assertThat(startsSince(since)).isEmpty();
     }
 
-    private static int throttle(SampleJvm jvm, Random random, long end) throws IOException {
+    private static int throttle(TestJvm jvm, Random random, long end) throws IOException {
         int pauses = 0;
         for (; System.nanoTime() - end < 0; pauses++) {
             jvm.pause();
@@ -97,8 +131,7 @@ class ArbiterIT {
 
     private List<Node> start(int members) throws IOException {
         List<Node> nodes = this.cluster.start(members);
-        this.monitors = QuorumIT.importMonitors(nodes.getFirst(), this.target.url("/"), 30);
-        QuorumIT.awaitSpread(this.cluster, this.monitors, members);
+        this.monitors = this.cluster.startMonitors("/monitors", this.target, 30, INTERVAL);
         await().until(() -> this.cluster.agreesWith(this.target.calls().callers()));
         return nodes;
     }
@@ -107,13 +140,11 @@ class ArbiterIT {
         await().until(() -> this.target.callsAfter(since).calledBy(node.id()).equals(this.monitors));
         System.out.printf("All children ran again %d ms after %s%n",
                 Duration.ofNanos(System.nanoTime() - since).toMillis(), fault);
-        QuorumIT.assertNeverTwoAtOnce(this.target, this.monitors);
+        this.target.assertNeverTwoAtOnce(this.monitors);
     }
 
     private List<String> startsSince(long since) {
-        return Verdict
-            .of(this.target.calls(), this.monitors, QuorumIT.INTERVAL, new Verdict.Span(since, System.nanoTime()))
-            .starts();
+        return this.target.verdict(this.monitors, INTERVAL, since).starts();
     }
 
 }

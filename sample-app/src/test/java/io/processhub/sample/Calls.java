@@ -6,9 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +37,13 @@ record Calls(SortedMap<String, List<Target.Call>> byChild) {
             .collect(Collectors.toMap(Map.Entry::getKey, (entry) -> entry.getValue().getLast().member()));
     }
 
+    /** Return the state that each monitor had before its latest call. */
+    Map<String, Target.State> states() {
+        return this.byChild.entrySet()
+            .stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, (entry) -> entry.getValue().getLast().state()));
+    }
+
     /** Return the monitors whose latest call came from the given member. */
     Set<String> calledBy(String member) {
         return callers().entrySet()
@@ -46,60 +51,6 @@ record Calls(SortedMap<String, List<Target.Call>> byChild) {
             .filter((entry) -> entry.getValue().equals(member))
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());
-    }
-
-    /**
-     * Return the calls that prove that two instances ran at once: calls that passed
-     * {@code isActive()} after a call with a higher epoch had arrived, and calls from
-     * different members with the same epoch. A call that was already in flight does not
-     * count, because it may arrive late on a busy machine.
-     */
-    List<String> overlaps() {
-        return changes().filter((change) -> change.to().epoch() <= change.from().epoch())
-            .filter((change) -> change.to().asked() > change.from().nanos()
-                    || change.to().epoch() == change.from().epoch())
-            .map(Change::toString)
-            .toList();
-    }
-
-    /**
-     * Return the sorted gaps, in milliseconds, between a monitor's last call from its old
-     * member and its first call from the new one, for changes after the given time.
-     */
-    List<Long> gaps(long since) {
-        return changes().filter((change) -> change.to().nanos() > since).map(Change::millis).sorted().toList();
-    }
-
-    /**
-     * Return the sorted milliseconds from the given time to each new member's first call.
-     */
-    List<Long> waits(long since) {
-        return changes().mapToLong((change) -> change.to().nanos() - since)
-            .filter((nanos) -> nanos > 0)
-            .mapToObj(TimeUnit.NANOSECONDS::toMillis)
-            .sorted()
-            .toList();
-    }
-
-    /** Return the pairs of consecutive calls that differ in member or epoch. */
-    private Stream<Change> changes() {
-        return this.byChild.values()
-            .stream()
-            .flatMap((calls) -> IntStream.range(1, calls.size())
-                .mapToObj((i) -> new Change(calls.get(i - 1), calls.get(i)))
-                .filter(Change::isOne));
-    }
-
-    private record Change(Target.Call from, Target.Call to) {
-
-        boolean isOne() {
-            return this.from.epoch() != this.to.epoch() || !this.from.member().equals(this.to.member());
-        }
-
-        long millis() {
-            return TimeUnit.NANOSECONDS.toMillis(this.to.nanos() - this.from.nanos());
-        }
-
     }
 
 }

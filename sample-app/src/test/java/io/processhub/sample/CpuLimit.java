@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.processhub.support.Prerequisites;
+
 /**
  * A cgroup (v1 or v2) that limits the total CPU time of its processes, as the CPU limit
  * of a container does. Skips the test if it cannot be created. If the JVM is killed, the

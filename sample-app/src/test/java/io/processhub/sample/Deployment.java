@@ -18,13 +18,13 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.processhub.deployed.DeployedInstance;
+import io.processhub.support.TestCluster;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Identically configured instances of the sample, with monitors and a load balancer under
@@ -67,14 +67,10 @@ final class Deployment extends Platform {
 
     /** Start a process. Options replace the common ones of the same name. */
     Instance launch(String role, String... options) throws IOException {
-        int place = this.instances.size() + 1;
-        List<String> arguments = new ArrayList<>(
-                List.of(role, this.net.here().getHostAddress(), String.valueOf(this.postgres.port())));
-        arguments.addAll(arguments(
-                Stream.concat(Stream.of("spring.datasource.url=jdbc:postgresql://127.0.0.1/postgres?user=test",
-                        "processhub.cluster.ssl.key-rotation=5s"), Stream.of(options))));
-        return register(place,
-                SampleJvm.startBy(launcher(place), this.name + "-" + place, DeployedInstance.class, arguments));
+        return launch(AotCache.jvm(DeployedInstance.class), this.instances.size() + 1,
+                List.of(role, this.net.here().getHostAddress(), String.valueOf(this.postgres.port())),
+                TestCluster.merge(List.of("spring.datasource.url=jdbc:postgresql://127.0.0.1/postgres?user=test",
+                        "processhub.cluster.ssl.key-rotation=5s"), options));
     }
 
     /** Start instances at once, and send requests to each as soon as it is ready. */
@@ -93,7 +89,7 @@ final class Deployment extends Platform {
     }
 
     /** Take instances out of the load balancer, and stop them at once with SIGTERM. */
-    void stop(List<Instance> old) throws InterruptedException {
+    void stop(List<Instance> old) {
         this.requests.writeLock().lock();
         try {
             this.balanced.removeAll(old);
@@ -102,9 +98,7 @@ final class Deployment extends Platform {
             this.requests.writeLock().unlock();
         }
         old.forEach((instance) -> instance.jvm().terminate());
-        for (Instance instance : old) {
-            instance.jvm().exitCode();
-        }
+        old.forEach((instance) -> instance.jvm().exitCode());
     }
 
     /**
@@ -185,7 +179,7 @@ final class Deployment extends Platform {
     }
 
     Verdict verdict(long since) {
-        return Verdict.of(this.target.calls(), MONITORS, INTERVAL, new Verdict.Span(since, System.nanoTime()));
+        return this.target.verdict(MONITORS, INTERVAL, since);
     }
 
     @Override

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 /**
@@ -94,10 +94,10 @@ class DeploymentIT {
             List<String> gracefulFailures = List.copyOf(platform.failures);
 
             Instance isolated = green.getFirst();
-            isolate(platform, isolated.place());
+            platform.links.isolate(isolated.place());
             await().until(() -> !isolated.isReady());
             platform.verify("partition", green.subList(1, 3));
-            new Links(platform.net).heal();
+            platform.links.heal();
             await().until(isolated::isReady);
             platform.verify("healed", green);
             while (green.size() > 1) {
@@ -107,13 +107,6 @@ class DeploymentIT {
             platform.kill(green.getFirst());
             assertAll(() -> assertThat(gracefulFailures).isEmpty(), () -> replaceInTime(platform));
         }
-    }
-
-    private static void isolate(Deployment platform, int place) throws IOException {
-        new Links(platform.net).cut(
-                Links.Route.between(List.of(List.of(place),
-                        platform.net.members().filter((other) -> other != place).boxed().toList())),
-                Links.BlockMode.DROP);
     }
 
     @Tag("long")
@@ -129,7 +122,6 @@ class DeploymentIT {
                 assertThat(platform.launch("job", CALL_ONLY, "spring.main.web-application-type=none").jvm().exitCode())
                     .isZero();
                 platform.verify("web tier and job", worker);
-                return null;
             });
             assertThat(packets.length()).isGreaterThan(10_000);
             assertThat(packets.contains(Deployment.MEMO)).as("clear text").isFalse();
@@ -140,9 +132,9 @@ class DeploymentIT {
             assertThat(List.of("", "/members", "/children", "/summary")).allMatch(
                     (path) -> web.getFirst().api().get("/actuator/processhub/uptime-monitor" + path).status() == 200);
 
-            isolate(platform, 1);
+            platform.links.isolate(1);
             await().until(() -> web.stream().noneMatch(Instance::isReady));
-            new Links(platform.net).heal();
+            platform.links.heal();
             await().until(() -> web.stream().allMatch(Instance::isReady));
             platform.kill(web.getFirst());
             platform.verify("web tier cut off and killed", worker);
@@ -161,7 +153,7 @@ class DeploymentIT {
             Shell.run(List.of("createdb" + server + " staging", "pg_dump" + server
                     + " --exclude-table-data=processhub_child postgres | psql -q" + server + " staging"));
             Instance staging = platform.launch(WORKER,
-                    "spring.datasource.url=" + platform.postgres.url().replace("/postgres?", "/staging?"));
+                    "spring.datasource.url=" + Platform.urlOf(platform.postgres).replace("/postgres?", "/staging?"));
             await().until(staging::isReady);
             assertThat(staging.api().get("/cluster").list("members").map((member) -> member.path("name").asString()))
                 .as("alone, on the network of its database")
@@ -171,13 +163,13 @@ class DeploymentIT {
                     "spring.datasource.url=jdbc:h2:mem:other")) {
                 Instance outsider = platform.launch(WORKER, option,
                         "processhub.cluster.join.members=" + Net.address(1));
-                await().until(() -> outsider.jvm().log().contains("runs no children and is not ready"));
+                outsider.jvm().awaitLog("runs no children and is not ready");
                 platform.verify("outsider", production);
                 platform.kill(outsider);
             }
             assertThat(platform.failures).isEmpty();
 
-            isolate(platform, 1);
+            platform.links.isolate(1);
             Instance successor = platform.launch(WORKER);
             await().ignoreExceptions()
                 .untilAsserted(() -> assertThat(List.of(successor.jvm().log(), successor.health()))
@@ -187,7 +179,7 @@ class DeploymentIT {
                     + " nft insert rule inet faults input tcp sport " + platform.postgres.port() + " drop"));
             await().until(successor::isReady);
             platform.awaitMonitors();
-            new Links(platform.net).heal();
+            platform.links.heal();
             platform.verify("predecessor cut off from everything", List.of(production.getFirst(), successor));
         }
     }
@@ -200,10 +192,10 @@ class DeploymentIT {
             List<Instance> workers = platform.deploy(2, WORKER);
             platform.addMonitors(workers.getFirst());
             platform.verify("two", workers);
-            new Links(platform.net).cut(Links.Route.between(List.of(List.of(2), List.of(3))), Links.BlockMode.DROP);
+            platform.links.cut(Links.Route.between(List.of(List.of(2), List.of(3))), Links.BlockMode.DROP);
             await().until(() -> !workers.stream().allMatch(Instance::isReady));
             platform.awaitMonitors();
-            new Links(platform.net).heal();
+            platform.links.heal();
             platform.verify("healed", workers);
         }
     }
@@ -220,10 +212,8 @@ class DeploymentIT {
             platform.stop(separate);
             List<Instance> switched = platform.deploy(2, WORKER, "processhub.cluster.ssl.generate-keys=false");
             platform.addMonitors(switched.getFirst());
-            assertThat(platform.capture(() -> {
-                platform.verify("switched", switched);
-                return null;
-            }).contains(Deployment.MEMO)).isTrue();
+            assertThat(platform.capture(() -> platform.verify("switched", switched)).contains(Deployment.MEMO))
+                .isTrue();
         }
     }
 

@@ -18,6 +18,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.test.context.TestPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Runs the documentation's {@code curl} commands against the sample. */
 @TestPropertySource(properties = "sample.summary-cron=@yearly")
@@ -62,7 +63,7 @@ class DocumentedCommandsTest extends OneMemberTest {
     @MethodSource("documents")
     void everyCommandSucceeds(Path document, @Autowired ProcessHubTemplate hub) {
         this.api.postJson(json("demo-ok", "1h"));
-        AwaitDefaults.await().until(() -> hub.find("@schedule/summary").isPresent());
+        await().until(() -> hub.find("@schedule/summary").isPresent());
         assertThat(commands(document)).allSatisfy((command) -> {
             // This cluster has one member, and a larger cluster size would be rejected.
             Response answer = run(
@@ -73,7 +74,7 @@ class DocumentedCommandsTest extends OneMemberTest {
                                 || given.detail().contains("is already on member") && command.contains("/move"),
                         "succeeds, or there is no other member to move to");
             if (command.contains("/drain")) {
-                AwaitDefaults.await().until(() -> !hub.isAlive());
+                await().until(() -> !hub.isAlive());
                 hub.stopHub().join();
                 hub.startHub().join();
             }

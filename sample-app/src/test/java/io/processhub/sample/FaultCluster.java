@@ -17,8 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.processhub.support.TestJvm;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+
+import static org.awaitility.Awaitility.await;
 
 /**
  * A cluster of members in network namespaces (five, or {@code -Dfaults.members}), with
@@ -56,7 +59,7 @@ final class FaultCluster implements AutoCloseable {
 
     private final List<String> options;
 
-    private final List<SampleJvm> jvms = new ArrayList<>();
+    private final List<TestJvm> jvms = new ArrayList<>();
 
     private final SortedMap<Integer, SampleCluster.Node> nodes = new TreeMap<>();
 
@@ -86,13 +89,26 @@ final class FaultCluster implements AutoCloseable {
 
     /** Start members concurrently and wait until they are listening. */
     void start(Collection<Integer> places) throws IOException {
-        SortedMap<Integer, SampleJvm> started = new TreeMap<>();
+        SortedMap<Integer, TestJvm> started = new TreeMap<>();
         for (int place : places) {
-            started.put(place, SampleJvm.startBy(this.net.launcher(place),
-                    this.strategy + "-" + place + "-" + STARTED.getAndIncrement(), arguments(place)));
+            started.put(place,
+                    AotCache.jvm(SampleApplication.class)
+                        .prefix(this.net.launcher(place))
+                        .name(this.strategy + "-" + place + "-" + STARTED.getAndIncrement())
+                        .start(arguments(place)));
             this.jvms.add(started.get(place));
         }
         started.forEach((place, jvm) -> this.nodes.put(place, SampleCluster.node(jvm)));
+    }
+
+    /** Start all members, and wait until the cluster is healthy. */
+    void start() throws IOException {
+        start(this.net.members().boxed().toList());
+        awaitHealthy();
+    }
+
+    void awaitHealthy() {
+        await().ignoreExceptions().until(this::isHealthy);
     }
 
     private List<String> arguments(int place) {
@@ -128,7 +144,7 @@ final class FaultCluster implements AutoCloseable {
         return !this.strategy.equals(FaultSuite.DIVERGENCE);
     }
 
-    SampleJvm jvm(int place) {
+    TestJvm jvm(int place) {
         return node(place).jvm();
     }
 
@@ -146,15 +162,14 @@ final class FaultCluster implements AutoCloseable {
         Map<String, Integer> places = living().entrySet()
             .stream()
             .collect(Collectors.toMap((entry) -> entry.getValue().id(), Map.Entry::getKey));
-        return places.isEmpty() ? List.of()
-                : living().values()
-                    .iterator()
-                    .next()
-                    .api()
-                    .get("/cluster")
-                    .list("members")
-                    .map((member) -> places.get(member.path("id").asString()))
-                    .toList();
+        return living().values()
+            .iterator()
+            .next()
+            .api()
+            .get("/cluster")
+            .list("members")
+            .map((member) -> places.get(member.path("id").asString()))
+            .toList();
     }
 
     Map<Integer, SampleCluster.Node> living() {
@@ -190,7 +205,7 @@ final class FaultCluster implements AutoCloseable {
             .stream()
             .map(SampleCluster.Node::jvm)
             .filter((jvm) -> !jvm.isAlive())
-            .map(SampleJvm::ending)
+            .map(TestJvm::ending)
             .collect(Collectors.joining());
     }
 
@@ -223,7 +238,7 @@ final class FaultCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        this.jvms.forEach(SampleJvm::close);
+        TestJvm.kill(this.jvms);
         this.target.close();
         if (this.database != null) {
             this.database.close();

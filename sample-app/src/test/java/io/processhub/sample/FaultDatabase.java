@@ -1,7 +1,6 @@
 package io.processhub.sample;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.processhub.support.PostgresServer;
 import org.h2.tools.Server;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ final class FaultDatabase implements AutoCloseable {
             this.url = "jdbc:h2:tcp://" + host + ":" + this.server.getPort() + "/./faults";
         }
         else {
-            this.url = (this.postgres != null) ? this.postgres.url() : given.replace("HOST", host);
+            this.url = (this.postgres != null) ? Platform.urlOf(this.postgres) : given.replace("HOST", host);
         }
     }
 
@@ -79,12 +79,7 @@ final class FaultDatabase implements AutoCloseable {
             this.server.stop();
         }
         if (this.postgres != null) {
-            try {
-                this.postgres.close();
-            }
-            catch (IOException ex) {
-                throw new UncheckedIOException(ex);
-            }
+            this.postgres.close();
         }
     }
 

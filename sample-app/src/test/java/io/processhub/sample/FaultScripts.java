@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import io.processhub.sample.Fault.Script;
 import io.processhub.sample.Links.BlockMode;
 import io.processhub.sample.Links.Route;
+import io.processhub.support.TestJvm;
 
 import static org.awaitility.Awaitility.await;
 
@@ -37,10 +38,10 @@ final class FaultScripts {
 
     static Script freeze(int age, Duration time) {
         return (trial) -> {
-            trial.each(List.of(age), SampleJvm::pause);
+            trial.each(List.of(age), TestJvm::pause);
             trial.awaitTakeover(except(List.of(age)));
             trial.holdUntil(time);
-            trial.each(List.of(age), SampleJvm::resume);
+            trial.each(List.of(age), TestJvm::resume);
         };
     }
 
@@ -49,9 +50,9 @@ final class FaultScripts {
         return (trial) -> {
             for (int i = 0; i < count; i++) {
                 List<Integer> one = List.of(i % ALL.size());
-                trial.each(one, SampleJvm::pause);
+                trial.each(one, TestJvm::pause);
                 Trial.hold(time);
-                trial.each(one, SampleJvm::resume);
+                trial.each(one, TestJvm::resume);
                 Trial.hold(Duration.ofMillis(500));
             }
         };
@@ -61,9 +62,9 @@ final class FaultScripts {
     static Script starve(int age, Duration stopped, Duration running, Duration time) {
         return (trial) -> {
             for (Duration spent = Duration.ZERO; spent.compareTo(time) < 0; spent = spent.plus(stopped).plus(running)) {
-                trial.each(List.of(age), SampleJvm::pause);
+                trial.each(List.of(age), TestJvm::pause);
                 Trial.hold(stopped);
-                trial.each(List.of(age), SampleJvm::resume);
+                trial.each(List.of(age), TestJvm::resume);
                 Trial.hold(running);
             }
         };
@@ -91,9 +92,9 @@ final class FaultScripts {
             List<Integer> ages = new ArrayList<>(ALL);
             Collections.shuffle(ages, random);
             List<Integer> stopped = ages.subList(0, 1 + random.nextInt(3));
-            trial.each(stopped, SampleJvm::pause);
+            trial.each(stopped, TestJvm::pause);
             Trial.hold(Duration.ofMillis(300 + random.nextInt(1100)));
-            trial.each(stopped, SampleJvm::resume);
+            trial.each(stopped, TestJvm::resume);
         }
     }
 
@@ -101,7 +102,7 @@ final class FaultScripts {
     static Script restart(List<List<Integer>> groups) {
         return (trial) -> {
             for (List<Integer> group : groups) {
-                trial.each(group, SampleJvm::terminate);
+                trial.each(group, TestJvm::terminate);
                 trial.replace(group);
             }
         };
@@ -116,11 +117,6 @@ final class FaultScripts {
             trial.assertRejected(fewer);
             trial.heal();
         };
-    }
-
-    /** Partition a cluster of two until one member runs every monitor. */
-    static Script part(BlockMode refusal) {
-        return part(refusal, List.of(List.of(0), List.of(1)));
     }
 
     /** Partition the cluster until any one group runs every monitor. */
@@ -209,9 +205,7 @@ final class FaultScripts {
                 Trial.hold(cut);
                 // Separated sides contact each other only periodically, so wait for a
                 // dropped packet.
-                await().pollDelay(Duration.ZERO)
-                    .atMost(Duration.ofSeconds(30))
-                    .until(() -> trial.cluster.links.hits() > 0);
+                await().atMost(Duration.ofSeconds(30)).until(() -> trial.cluster.links.hits() > 0);
                 trial.heal();
                 Trial.hold(open);
             }

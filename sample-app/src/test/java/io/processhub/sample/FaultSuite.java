@@ -97,10 +97,11 @@ final class FaultSuite {
      * partition.
      */
     private static List<Fault> ofTwo() {
+        List<List<Integer>> each = List.of(List.of(0), List.of(1));
         return List.of(Fault.of("kill -9 of the older", kill(0)).takenOverWithin(Duration.ofSeconds(2)),
                 Fault.of("kill -9 of the younger", kill(1)).takenOverWithin(Duration.ofSeconds(2)),
-                Fault.of("1|1, dropping", part(BlockMode.DROP)).split(),
-                Fault.of("1|1, rejecting", part(BlockMode.REJECT)).split(),
+                Fault.of("1|1, dropping", part(BlockMode.DROP, each)).split(),
+                Fault.of("1|1, rejecting", part(BlockMode.REJECT, each)).split(),
                 Fault.of("SIGSTOP of the older for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
                     .takenOverWithin(OLDEST_LOST),
@@ -128,15 +129,10 @@ final class FaultSuite {
                     .permitting(Fault.StateLoss.ALL));
     }
 
-    /** Return the scenario that pauses a member until the others have removed it. */
-    static Fault longPause(boolean isBrief) {
-        Duration time = Duration.ofSeconds(isBrief ? 12 : 30);
-        return Fault.of("SIGSTOP of one for " + time.toSeconds() + " s", freeze(2, time)).stopping(time).brief();
-    }
-
     private static List<Fault> stops(boolean isBrief, boolean preset) {
         int pauses = isBrief ? 3 : 20;
-        return List.of(longPause(isBrief),
+        return List.of(
+                Fault.of("SIGSTOP of one for 30 s", freeze(2, Duration.ofSeconds(30))).stopping(Duration.ofSeconds(30)),
                 Fault.of("SIGSTOP of the oldest for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
                     .takenOverWithin(OLDEST_LOST),
@@ -158,8 +154,7 @@ final class FaultSuite {
                 Fault
                     .of("3|2, the oldest with the three, dropping",
                             split(BlockMode.DROP, List.of(0, 1, 2), List.of(3, 4)))
-                    .split()
-                    .brief(),
+                    .split(),
                 Fault
                     .of("3|2, the oldest with the two, dropping",
                             split(BlockMode.DROP, List.of(2, 3, 4), List.of(0, 1)))

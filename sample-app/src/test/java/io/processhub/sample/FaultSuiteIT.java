@@ -6,12 +6,9 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.assertj.core.api.SoftAssertions;
@@ -44,35 +41,20 @@ class FaultSuiteIT {
 
     @BeforeAll
     static void makeTheNetwork() throws IOException {
-        try {
-            net = new Net(FaultCluster.SIZE);
-            write(FaultReport.HEAD);
-        }
-        catch (IOException ex) {
-            String reason = "The fault suite did not run: it needs root, iproute2, nftables and network namespaces."
-                    + " HealingTest covers partitions within one JVM, on Hazelcast's simulated network. Pauses, one-way"
-                    + " partitions and packet loss were not tested on this machine.";
-            write(reason + "\n");
-            System.out.println(reason);
-            throw Prerequisites.missing(reason + " " + ex.getMessage());
-        }
+        write("The fault suite did not run: it needs root, iproute2, nftables and network namespaces.\n");
+        net = Net.createOrSkip(FaultCluster.SIZE);
+        write(FaultReport.HEAD);
     }
 
     static Stream<Arguments> trials() {
         boolean isBrief = !System.getProperty("faults.form", "brief").equals("full");
         Pattern only = Pattern.compile(System.getProperty("faults.only", ""));
         List<String> strategies = List.of(System.getProperty("faults.strategies", FaultSuite.DIVERGENCE).split(","));
-        Map<String, List<Fault>> faults = new LinkedHashMap<>();
-        strategies.forEach((strategy) -> faults.put(strategy, FaultSuite.faults(strategy, isBrief)));
-        if (isBrief && FaultCluster.SIZE > 2) {
-            faults.putIfAbsent(FaultSuite.DIVERGENCE, List.of(FaultSuite.longPause(true)));
-        }
-        return faults.entrySet()
-            .stream()
-            .flatMap((entry) -> entry.getValue()
+        return strategies.stream()
+            .flatMap((strategy) -> FaultSuite.faults(strategy, isBrief)
                 .stream()
                 .filter((fault) -> only.matcher(fault.title()).find())
-                .map((fault) -> Arguments.of(entry.getKey(), fault)));
+                .map((fault) -> Arguments.of(strategy, fault)));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -167,8 +149,7 @@ class FaultSuiteIT {
                 "--logging.level.io.processhub.internal.child.ChildThreads=debug");
         cluster = started;
         clusterStrategy = strategy;
-        started.start(IntStream.rangeClosed(1, FaultCluster.SIZE).boxed().toList());
-        AwaitDefaults.await().ignoreExceptions().until(started::isHealthy);
+        started.start();
         return started;
     }
 

@@ -1,6 +1,5 @@
 package io.processhub.sample;
 
-import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
@@ -9,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildContext;
@@ -21,8 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Runs a series of faults and verifies that the members' logs, at the default levels,
@@ -56,11 +54,10 @@ class IncidentIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void logsShowWhatHappenedWhenAndToWhichChildren() throws Exception {
-        try (Net net = net();
+        try (Net net = Net.createOrSkip(FaultCluster.SIZE);
                 FaultCluster cluster = new FaultCluster(net, "majority-quorum", "--processhub.restart.max-restarts=2",
                         "--spring.main.sources=" + OrderImport.class.getName())) {
-            cluster.start(IntStream.rangeClosed(1, FaultCluster.SIZE).boxed().toList());
-            awaitHealthy(cluster);
+            cluster.start();
             Trial trial = new Trial(cluster);
             kill(trial);
             split(trial);
@@ -69,15 +66,6 @@ class IncidentIT {
             reset(trial);
             assertThat(cluster.log()).noneMatch((line) -> line.contains("No member responds on port"));
             assertThat(cluster.errors()).isZero();
-        }
-    }
-
-    private static Net net() {
-        try {
-            return new Net(FaultCluster.SIZE);
-        }
-        catch (IOException ex) {
-            throw Prerequisites.missing("Requires root, iproute2, nftables and network namespaces: " + ex.getMessage());
         }
     }
 
@@ -91,7 +79,7 @@ class IncidentIT {
         begin("start of a replacement member");
         trial.replace(List.of(2));
         awaitLine(trial, "Member " + id(trial, 2) + " joined");
-        awaitHealthy(trial.cluster);
+        trial.cluster.awaitHealthy();
     }
 
     private void split(Trial trial) throws Exception {
@@ -105,7 +93,7 @@ class IncidentIT {
         begin("end of the partition");
         trial.heal();
         awaitLine(trial, ": Quorum reached: ");
-        awaitHealthy(trial.cluster);
+        trial.cluster.awaitHealthy();
     }
 
     private void park(Trial trial) {
@@ -160,10 +148,6 @@ class IncidentIT {
     private static Set<String> callsOf(Trial trial, List<String> members) {
         Calls calls = trial.cluster.recentCalls();
         return members.stream().flatMap((id) -> calls.calledBy(id).stream()).collect(Collectors.toSet());
-    }
-
-    private static void awaitHealthy(FaultCluster cluster) {
-        await().ignoreExceptions().until(cluster::isHealthy);
     }
 
     private void awaitLine(Trial trial, String text) {

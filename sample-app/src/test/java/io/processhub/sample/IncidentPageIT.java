@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Watches an incident in a browser while the member that holds it, and serves the
@@ -67,8 +67,7 @@ class IncidentPageIT {
             assertThat(seen).isSorted();
 
             // A member that starts afterwards knows only what was stored.
-            survivor.jvm().terminate();
-            survivor.jvm().exitCode();
+            survivor.jvm().stop();
             Api restarted = cluster.start(1).getFirst().api();
             Api.Response stored = restarted.get("/monitors/shop/incident");
             assertThat(stored.text()).contains("ACKNOWLEDGED").containsOnlyOnce("opened");

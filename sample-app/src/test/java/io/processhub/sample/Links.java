@@ -70,6 +70,12 @@ final class Links {
             .collect(Collectors.joining("\n")));
     }
 
+    /** Drop all packets between a member and the others. */
+    void isolate(int member) throws IOException {
+        List<Integer> others = this.net.members().filter((other) -> other != member).boxed().toList();
+        cut(Route.between(List.of(List.of(member), others)), BlockMode.DROP);
+    }
+
     /**
      * Drop the packets that the given members send to a database, and let those of the
      * other members pass. Any other fault, and {@link #heal}, ends this one.

@@ -19,6 +19,7 @@ import org.springframework.test.context.TestPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 /** Tests the life cycle of incidents on one member. */
 @TestPropertySource(
@@ -36,10 +37,9 @@ class MonitorIncidentTest extends OneMemberTest {
     }
 
     private void awaitHistory(String id, String... events) {
-        AwaitDefaults.await()
-            .untilAsserted(() -> assertThat(this.api.get("/monitors/" + id + "/incident").list("history"))
-                .map((entry) -> entry.path("event").asString())
-                .containsExactly(events));
+        await().untilAsserted(() -> assertThat(this.api.get("/monitors/" + id + "/incident").list("history"))
+            .map((entry) -> entry.path("event").asString())
+            .containsExactly(events));
     }
 
     private String pendingMessages() {

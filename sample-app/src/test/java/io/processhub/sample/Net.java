@@ -9,6 +9,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
+import io.processhub.support.Prerequisites;
+
 /**
  * A network with one namespace per member, numbered from 1. Each namespace has two links.
  * Faults are injected on {@code eth0}, which leads to the other members through a bridge
@@ -30,11 +32,17 @@ final class Net implements AutoCloseable {
 
     private final Thread atExit = new Thread(this::remove);
 
-    /**
-     * Create the network.
-     * @throws IOException if the machine or the current user cannot create namespaces
-     */
-    Net(int members) throws IOException {
+    /** Create the network, or skip the test if namespaces cannot be created. */
+    static Net createOrSkip(int members) {
+        try {
+            return new Net(members);
+        }
+        catch (IOException ex) {
+            throw Prerequisites.missing("requires root, iproute2, nftables and network namespaces: " + ex.getMessage());
+        }
+    }
+
+    private Net(int members) throws IOException {
         this.members = members;
         removeLeftovers();
         this.control = freeControlNetwork();
@@ -134,7 +142,7 @@ final class Net implements AutoCloseable {
     }
 
     /**
-     * Remove a network and kill its processes. Paused ones cannot exit with their parent.
+     * Remove a network and kill its processes.
      */
     private static void remove(String name) {
         try {

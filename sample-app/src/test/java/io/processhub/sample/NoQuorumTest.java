@@ -3,7 +3,7 @@ package io.processhub.sample;
 import java.io.IOException;
 
 import io.processhub.ProcessHubTemplate;
-import io.processhub.test.FreePorts;
+import io.processhub.support.FixedPlacement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -16,9 +16,9 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestPropertySource;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static io.processhub.sample.StartingMonitorsTest.problem;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Tests the responses of a member that has no quorum. */
 @TestPropertySource(
@@ -39,7 +39,7 @@ class NoQuorumTest extends OneMemberTest {
     /** Use dedicated ports, so that a second member finds this member and no other. */
     @DynamicPropertySource
     static void dedicatedPorts(DynamicPropertyRegistry registry) {
-        int port = FreePorts.first(10);
+        int port = FixedPlacement.ports();
         registry.add(PORT, () -> port);
     }
 

@@ -6,14 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 
+import io.processhub.support.PostgresServer;
+import io.processhub.support.Prerequisites;
+import io.processhub.support.TestCluster;
+import io.processhub.support.TestJvm;
+
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +25,8 @@ abstract class Platform implements AutoCloseable {
 
     final Net net;
 
+    final Links links;
+
     final PostgresServer postgres;
 
     final JdbcTemplate jdbc;
@@ -31,7 +34,7 @@ abstract class Platform implements AutoCloseable {
     /** All instances in the order of their start, including those that have exited. */
     final List<Instance> instances = new ArrayList<>();
 
-    record Instance(int place, SampleJvm jvm, Api api) {
+    record Instance(int place, TestJvm jvm, Api api) {
 
         boolean isReady() {
             assertThat(this.jvm.isAlive()).withFailMessage(this.jvm::ending).isTrue();
@@ -49,48 +52,51 @@ abstract class Platform implements AutoCloseable {
 
     }
 
+    /** A fault or a change of the deployment. */
+    interface Disturbance {
+
+        void run() throws Exception;
+
+    }
+
     Platform(String name, int addresses) throws IOException {
         this.name = name;
-        try {
-            this.net = new Net(addresses);
-        }
-        catch (IOException ex) {
-            throw Prerequisites.missing("requires root, iproute2 and nftables: " + ex.getMessage());
-        }
+        this.net = Net.createOrSkip(addresses);
+        this.links = new Links(this.net);
         Shell.run(this.net.members()
             .mapToObj((place) -> "ip -n " + this.net.namespace(place) + " route add default dev eth0")
             .toList());
         this.postgres = PostgresServer.startOrSkip(this.net.here().getHostAddress());
-        this.jdbc = new JdbcTemplate(new DriverManagerDataSource(this.postgres.url()));
+        this.jdbc = this.postgres.jdbc();
         this.jdbc.execute("create table ledger (account text, position int, memo text)");
     }
 
-    /** Return the command prefix that runs a program as a container at a place. */
-    List<String> launcher(int place) {
-        // Linux divides CPU time among sessions, as it does among containers.
-        return Stream.concat(Stream.of("setsid"), this.net.launcher(place).stream()).toList();
+    /** Return the server's URL with the driver's default timeouts, as in production. */
+    static String urlOf(PostgresServer server) {
+        return server.url().replaceFirst("&connectTimeout=\\d+", "");
     }
 
     /**
-     * Convert options to arguments. An option replaces an earlier one of the same name.
+     * Start a JVM as a container at a place.
+     * @param leading the arguments before the properties
+     * @param properties the properties, of which the last one with each name applies
      */
-    static List<String> arguments(Stream<String> options) {
-        Map<String, String> properties = new LinkedHashMap<>();
-        Stream
-            .concat(Stream.of("processhub.preset=database", "spring.cloud.inetutils.timeout-seconds=0",
-                    "server.address=0.0.0.0", "server.port=8080", "sample.demo=false",
-                    "management.endpoint.health.show-details=always"), options)
-            .forEach((option) -> properties.put(option.substring(0, option.indexOf('=')), "--" + option));
-        return List.copyOf(properties.values());
-    }
-
-    Instance register(int place, SampleJvm jvm) {
-        this.instances.add(new Instance(place, jvm, new Api("http://" + this.net.controlAddress(place) + ":8080")));
+    Instance launch(TestJvm.Builder jvm, int place, List<String> leading, String... properties) throws IOException {
+        List<String> defaults = List.of("processhub.preset=database", "spring.cloud.inetutils.timeout-seconds=0",
+                "server.address=0.0.0.0", "server.port=8080", "sample.demo=false",
+                "management.endpoint.health.show-details=always");
+        Stream<String> arguments = Stream.of(TestCluster.merge(defaults, properties)).map("--"::concat);
+        // Linux divides CPU time among sessions, as it does among containers.
+        jvm.prefix(List.of("setsid"))
+            .prefix(this.net.launcher(place))
+            .name(this.name + "-" + (this.instances.size() + 1));
+        this.instances.add(new Instance(place, jvm.start(Stream.concat(leading.stream(), arguments).toList()),
+                new Api("http://" + this.net.controlAddress(place) + ":8080")));
         return this.instances.getLast();
     }
 
     /** Return the packets that cross the members' bridge during an action. */
-    String capture(Callable<?> action) throws Exception {
+    String capture(Disturbance action) throws Exception {
         Path file = Path.of("target", "members", this.name + ".pcap");
         Process tcpdump = new ProcessBuilder("ip", "netns", "exec", this.net.namespace(0), "tcpdump", "-i", "br0",
                 "--immediate-mode", "-U", "-w", "-")
@@ -99,7 +105,7 @@ abstract class Platform implements AutoCloseable {
         try {
             Prerequisites.require(String.valueOf(tcpdump.errorReader().readLine()).contains("listening"),
                     "requires tcpdump");
-            action.call();
+            action.run();
         }
         finally {
             tcpdump.destroy();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
+import io.processhub.sample.Platform.Disturbance;
 import io.processhub.sample.Platform.Instance;
-import io.processhub.sample.TenantDeployment.Disturbance;
 import io.processhub.sample.TenantLoad.Mix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class PresetSoakIT {
     @Timeout(value = 7, unit = TimeUnit.DAYS)
     void noCallFailsAndOnlyMovesRestartAChild() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("soak", 2 * MEMBERS);
-                SynchronousStandby standby = platform.postgres.startStandby()) {
+                SynchronousStandby standby = new SynchronousStandby(platform.postgres)) {
             platform.limitCpu(0.5);
             platform.deploy(MEMBERS);
             platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);

@@ -1,6 +1,5 @@
 package io.processhub.sample;
 
-import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import io.processhub.sample.Platform.Instance;
 import io.processhub.sample.TenantLoad.Mix;
 import io.processhub.support.PreviousRelease;
+import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,11 +30,11 @@ class RollingUpgradeIT {
         Path released = PreviousRelease.build(RELEASE);
         List<Outcome> outcomes = new ArrayList<>();
         try (TenantDeployment platform = new TenantDeployment("upgrade", 3 * MEMBERS)) {
-            platform.useClassPath(classPathWith(released));
+            platform.useClassPath(PreviousRelease.replaceIn(TestJvm.classPath(), released));
             platform.deploy(MEMBERS).forEach((worker) -> assertUses(worker, released));
             platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
             for (Path library : List.of(PreviousRelease.current(), released)) {
-                platform.useClassPath(classPathWith(library));
+                platform.useClassPath(PreviousRelease.replaceIn(TestJvm.classPath(), library));
                 for (int i = 1; i <= MEMBERS; i++) {
                     outcomes.add(platform.measure(
                             (library.equals(released) ? "rollback " : "upgrade ") + i + " of " + MEMBERS,
@@ -44,11 +44,6 @@ class RollingUpgradeIT {
         }
         assertThat(outcomes).allMatch((outcome) -> outcome.recovered() && outcome.failures().isEmpty()
                 && outcome.verdict().overlaps().isEmpty());
-    }
-
-    private static String classPathWith(Path library) {
-        return String.join(File.pathSeparator,
-                PreviousRelease.replaceIn(List.of(SampleJvm.CLASS_PATH.split(File.pathSeparator)), library));
     }
 
     private static void assertUses(Instance worker, Path library) {

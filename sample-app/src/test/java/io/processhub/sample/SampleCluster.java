@@ -1,16 +1,21 @@
 package io.processhub.sample;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-import io.processhub.test.FreePorts;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.TestJvm;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** A cluster of member JVMs, with a name and ports that no other test uses. */
 final class SampleCluster implements AutoCloseable {
@@ -21,17 +26,15 @@ final class SampleCluster implements AutoCloseable {
     /** The lease duration on which the limits of the quorum tests are based. */
     static final String LEASE_DURATION = "--processhub.lease-duration=1s";
 
-    private static final int PORTS = 10;
-
-    private final int port = FreePorts.first(PORTS);
+    private final int port = FixedPlacement.ports();
 
     private final String name;
 
     private final List<String> options;
 
-    private final Starter starter;
+    private final Supplier<TestJvm.Builder> starter;
 
-    private final List<SampleJvm> jvms = new ArrayList<>();
+    private final List<TestJvm> jvms = new ArrayList<>();
 
     private final List<Node> all = new ArrayList<>();
 
@@ -42,14 +45,7 @@ final class SampleCluster implements AutoCloseable {
      * @param id the boot ID
      * @param api a client for the member's REST API
      */
-    record Node(SampleJvm jvm, String id, Api api) {
-    }
-
-    /** Starts the JVM of a member. */
-    interface Starter {
-
-        SampleJvm start(String name, List<String> arguments) throws IOException;
-
+    record Node(TestJvm jvm, String id, Api api) {
     }
 
     /**
@@ -57,29 +53,25 @@ final class SampleCluster implements AutoCloseable {
      * @param options the arguments for every member
      */
     SampleCluster(String name, String... options) {
-        this(name, SampleJvm::start, options);
+        this(name, SampleCluster::jvm, options);
     }
 
-    SampleCluster(String name, Starter starter, String... options) {
+    SampleCluster(String name, Supplier<TestJvm.Builder> starter, String... options) {
         this.starter = starter;
         this.name = name + "-" + this.port;
         this.options = List.of(options);
     }
 
+    /** Prepare a member with 31 partitions instead of 271, which speeds up joins. */
+    static TestJvm.Builder jvm() {
+        return AotCache.jvm(SampleApplication.class).options("-Dhazelcast.partition.count=31");
+    }
+
     /** Start members concurrently and wait until all members see each other. */
     List<Node> start(int count) throws IOException {
-        return start(count, 0);
-    }
-
-    /** Start a member with the given HTTP port. */
-    Node startAt(int httpPort) throws IOException {
-        return start(1, httpPort).getFirst();
-    }
-
-    private List<Node> start(int count, int httpPort) throws IOException {
         int before = this.jvms.size();
         for (int i = 0; i < count; i++) {
-            this.jvms.add(this.starter.start(this.name + "-" + this.jvms.size(), arguments(httpPort)));
+            this.jvms.add(this.starter.get().name(this.name + "-" + this.jvms.size()).start(arguments()));
         }
         List<Node> started = this.jvms.stream().skip(before).map(SampleCluster::node).toList();
         this.all.addAll(started);
@@ -87,9 +79,9 @@ final class SampleCluster implements AutoCloseable {
         return started;
     }
 
-    private List<String> arguments(int httpPort) {
+    private List<String> arguments() {
         List<String> arguments = new ArrayList<>(List.of("--spring.application.name=" + this.name,
-                "--processhub.cluster.port=" + this.port, "--server.port=" + httpPort, "--sample.demo=false",
+                "--processhub.cluster.port=" + this.port, "--server.port=0", "--sample.demo=false",
                 "--logging.level.com.hazelcast=info", "--logging.level.com.hazelcast.internal.partition=info"));
         arguments.addAll(this.options);
         // Most scenarios test what the cluster's memory preserves without a database.
@@ -100,11 +92,11 @@ final class SampleCluster implements AutoCloseable {
     }
 
     /** Wait until the JVM is listening and return its member. */
-    static Node node(SampleJvm jvm) {
-        return node(jvm, jvm.api());
+    static Node node(TestJvm jvm) {
+        return node(jvm, Api.of(jvm));
     }
 
-    static Node node(SampleJvm jvm, Api api) {
+    static Node node(TestJvm jvm, Api api) {
         String id = api.get("/cluster")
             .list("members")
             .filter((member) -> member.path("self").asBoolean())
@@ -118,6 +110,42 @@ final class SampleCluster implements AutoCloseable {
     void awaitMembers(int count) {
         await().untilAsserted(() -> assertThat(nodes())
             .allSatisfy((node) -> assertThat(node.api().get("/cluster").list("members")).hasSize(count)));
+    }
+
+    /**
+     * Start monitors, and wait until they run on all members.
+     * @param path the URL path of the request
+     */
+    Set<String> startMonitors(String path, Target target, int count, Duration interval) {
+        Set<String> ids = IntStream.range(0, count).mapToObj((i) -> "site-" + i).collect(Collectors.toSet());
+        String body = ids.stream()
+            .map((id) -> "{\"id\":\"%s\",\"url\":\"%s\",\"interval\":\"%dms\"}".formatted(id, target.url("/"),
+                    interval.toMillis()))
+            .collect(Collectors.joining(",", "[", "]"));
+        // The request is rejected until there is a quorum.
+        await().untilAsserted(
+                () -> assertThat(nodes().getFirst().api().post(path, "application/json", body).list("outcomes"))
+                    .allSatisfy((outcome) -> assertThat(outcome.path("outcome").asString()).isIn("started", "exists"))
+                    .hasSize(count));
+        awaitSpread(ids);
+        return ids;
+    }
+
+    /**
+     * Wait until the monitors are spread over all live members, all members agree on the
+     * owners, and all are voters. A joining member runs monitors a few seconds before it
+     * becomes a voter, and killing it in that window would not affect the quorum.
+     */
+    void awaitSpread(Set<String> monitors) {
+        await().untilAsserted(() -> {
+            Map<String, String> owners = owners(nodes().getFirst());
+            assertThat(owners.keySet()).containsAll(monitors);
+            assertThat(owners.values()).hasSameElementsAs(nodes().stream().map(Node::id).toList());
+            assertThat(agreesWith(owners)).isTrue();
+            assertThat(nodes())
+                .allSatisfy((node) -> assertThat(node.api().get("/cluster").body().path("visible").asInt())
+                    .isEqualTo(nodes().size()));
+        });
     }
 
     /** Return the live members, oldest first. */
@@ -143,7 +171,7 @@ final class SampleCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        this.jvms.forEach(SampleJvm::close);
+        TestJvm.kill(this.jvms);
     }
 
 }

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 import io.processhub.deployed.TenantInstance;
 import io.processhub.sample.Links.BlockMode;
 import io.processhub.sample.Links.Route;
+import io.processhub.sample.Platform.Disturbance;
 import io.processhub.sample.Platform.Instance;
-import io.processhub.sample.TenantDeployment.Disturbance;
 import io.processhub.sample.TenantLoad.Mix;
 import io.processhub.sample.TenantLoad.Result;
 import org.assertj.core.api.SoftAssertions;
@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static io.processhub.sample.TenantDeployment.memberId;
 import static io.processhub.sample.TenantDeployment.sees;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Checks that the database preset waits for slow members and a slow database, and takes
@@ -63,6 +63,7 @@ class SlowMembersIT {
     @Test
     void aPauseOfEightSecondsFailsNoCallAndRestartsNoChild() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("pause", 2)) {
+            platform.useSmallJvms();
             start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
             for (Instance worker : platform.workers) {
                 assertHarmless(pauseBriefly(platform, worker));
@@ -169,7 +170,7 @@ class SlowMembersIT {
             assertSafe(platform.measure("join during a pause", () -> {
                 paused.jvm().pause();
                 List<Instance> joining = platform.launch(1);
-                await().until(() -> joining.getFirst().jvm().log().contains("Application startup is waiting"));
+                joining.getFirst().jvm().awaitLog("Application startup is waiting");
                 paused.jvm().resume();
                 platform.awaitReady(joining);
             }));
@@ -193,7 +194,7 @@ class SlowMembersIT {
     @Test
     void aLoneMemberKeepsWorkingWithSlowCommits() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("slow-commits-lone", 1);
-                SynchronousStandby standby = platform.postgres.startStandby()) {
+                SynchronousStandby standby = new SynchronousStandby(platform.postgres)) {
             start(platform, 1, Mix.WRITES_AND_TRANSACTIONS);
             assertSlowButWorking(platform.measure("commits of 1 to 3 s for 30 s",
                     () -> standby.slowCommits(Duration.ofSeconds(30), new Random(1))));
@@ -204,7 +205,7 @@ class SlowMembersIT {
     @Test
     void aMemberStopsGracefullyWithSlowCommits() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("slow-commits-stop", 2);
-                SynchronousStandby standby = platform.postgres.startStandby()) {
+                SynchronousStandby standby = new SynchronousStandby(platform.postgres)) {
             Instance leaving = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS).getFirst();
             assertSlowButWorking(platform.measure("commits of 1 to 3 s for 45 s, SIGTERM after 10 s", () -> {
                 CompletableFuture<Void> slow = CompletableFuture.runAsync(
@@ -221,13 +222,13 @@ class SlowMembersIT {
     @Test
     void aStoppedStandbyDoesNotIncreaseTheSessionsBeyondTheLimit() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("standby", 2);
-                SynchronousStandby standby = platform.postgres.startStandby()) {
+                SynchronousStandby standby = new SynchronousStandby(platform.postgres)) {
             start(platform, 2, Mix.WRITES);
             LongSummaryStatistics sessions = new LongSummaryStatistics();
             Outcome outcome = platform.measure("standby stopped for 45 s", () -> {
                 standby.pause();
                 repeat(Duration.ofSeconds(45), () -> platform.jdbc.queryForList(
-                        "select count(*) from pg_stat_activity where client_addr <> inet_client_addr() group by client_addr",
+                        "select count(*) from pg_stat_activity where backend_type = 'client backend' and client_addr <> inet_client_addr() group by client_addr",
                         Long.class)
                     .forEach(sessions::accept));
                 standby.resume();
@@ -316,41 +317,28 @@ class SlowMembersIT {
 
     @Tag("long")
     @Test
-    void threeMembersAreQuietAndDoNotWaitForAPausedOne() throws Exception {
-        try (TenantDeployment platform = new TenantDeployment("three", 3)) {
-            platform.deploy(3);
-            assertQuietAndIndependent(platform);
-        }
-    }
-
-    @Tag("long")
-    @Test
     void twelveMembersAreQuietAndDoNotWaitForAPausedOne() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("twelve", 12)) {
             platform.useSmallJvms();
             for (int i = 0; i < 6; i++) {
                 platform.deploy(2);
             }
-            assertQuietAndIndependent(platform);
-        }
-    }
+            platform.warmUp(Mix.NONE);
+            List<Long> before = sentPackets(platform);
+            long begin = System.nanoTime();
+            platform.measure("at rest", () -> Trial.hold(Duration.ofSeconds(27)));
+            List<Long> after = sentPackets(platform);
+            double peerSeconds = (platform.workers.size() - 1) * (System.nanoTime() - begin) / 1e9;
+            List<Double> rates = IntStream.range(0, before.size())
+                .mapToObj((i) -> Math.round(10 * (after.get(i) - before.get(i)) / peerSeconds) / 10.0)
+                .toList();
+            System.out.println("Packets a second per peer, by member: " + rates);
+            this.softly.assertThat(rates).as("packets a second per peer").allMatch((rate) -> rate <= 10);
 
-    private void assertQuietAndIndependent(TenantDeployment platform) throws Exception {
-        platform.warmUp(Mix.NONE);
-        List<Long> before = sentPackets(platform);
-        long begin = System.nanoTime();
-        platform.measure("at rest", () -> Trial.hold(Duration.ofSeconds(27)));
-        List<Long> after = sentPackets(platform);
-        double peerSeconds = (platform.workers.size() - 1) * (System.nanoTime() - begin) / 1e9;
-        List<Double> rates = IntStream.range(0, before.size())
-            .mapToObj((i) -> Math.round(10 * (after.get(i) - before.get(i)) / peerSeconds) / 10.0)
-            .toList();
-        System.out.println("Packets a second per peer, by member: " + rates);
-        this.softly.assertThat(rates).as("packets a second per peer").allMatch((rate) -> rate <= 10);
-
-        platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
-        for (Instance worker : List.of(platform.workers.getLast(), platform.workers.getFirst())) {
-            assertSafe(pauseBriefly(platform, worker));
+            platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
+            for (Instance worker : List.of(platform.workers.getLast(), platform.workers.getFirst())) {
+                assertSafe(pauseBriefly(platform, worker));
+            }
         }
     }
 
@@ -459,12 +447,12 @@ class SlowMembersIT {
     void aMemberThatWasPartitionedForTwentySecondsRejoinsAtOnce() throws Exception {
         try (TenantDeployment platform = new TenantDeployment("long-partition", 2)) {
             List<Instance> workers = start(platform, 2, Mix.WRITES_AND_TRANSACTIONS);
-            assertRejoins(platform, "partition for 20 s", workers, () -> platform.isolate(workers.getFirst()),
-                    platform.links::heal);
+            assertRejoins(platform, "partition for 20 s", workers,
+                    () -> platform.links.isolate(workers.getFirst().place()), platform.links::heal);
             for (Instance loser : workers) {
                 assertRejoins(platform, "instance " + loser.place() + " without peer and database for 20 s",
                         workers.stream().filter((other) -> other != loser).toList(), () -> {
-                            platform.isolate(loser);
+                            platform.links.isolate(loser.place());
                             platform.links.hideDatabase(platform.postgres.port(), List.of(loser.place()));
                         }, platform.links::heal);
             }

@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import static org.awaitility.Awaitility.await;
+
 /**
  * Collects the evidence for the {@link StateVerdict} of one scenario.
  *
@@ -30,8 +32,8 @@ record StateCheck(FaultCluster cluster, Map<String, Target.State> saved, Set<Str
     /** Record the current states, and give them time to reach their backups. */
     static StateCheck begin(FaultCluster cluster) {
         Map<String, Target.State> saved = new HashMap<>();
-        AwaitDefaults.await().until(() -> {
-            cluster.recentCalls().byChild().forEach((child, calls) -> saved.put(child, calls.getLast().state()));
+        await().until(() -> {
+            saved.putAll(cluster.recentCalls().states());
             return saved.keySet().equals(cluster.monitors)
                     && saved.values().stream().allMatch((state) -> state.checks() > 0);
         });

@@ -3,8 +3,10 @@ package io.processhub.sample;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -14,6 +16,9 @@ import java.util.concurrent.locks.LockSupport;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 /** The monitored HTTP server, which records the time, member and epoch of every call. */
 public final class Target implements AutoCloseable {
 
@@ -22,6 +27,8 @@ public final class Target implements AutoCloseable {
     private final Map<String, ConcurrentLinkedQueue<Call>> calls = new ConcurrentHashMap<>();
 
     private final HttpServer server;
+
+    private final long created = System.nanoTime();
 
     /**
      * A recorded call.
@@ -106,6 +113,18 @@ public final class Target implements AutoCloseable {
     Calls callsAfter(long nanos) {
         return Calls
             .of(this.calls.values().stream().flatMap(Collection::stream).filter((call) -> call.nanos() > nanos));
+    }
+
+    /** Analyze the calls from the given time until now. */
+    Verdict verdict(Set<String> monitors, Duration interval, long since) {
+        return Verdict.of(calls(), monitors, interval, new Verdict.Span(since, System.nanoTime()));
+    }
+
+    /** Assert that every monitor is running and that no two instances ever overlapped. */
+    void assertNeverTwoAtOnce(Set<String> monitors) {
+        long now = System.nanoTime();
+        await().until(() -> callsAfter(now).children().containsAll(monitors));
+        assertThat(verdict(monitors, Duration.ZERO, this.created).overlaps()).isEmpty();
     }
 
     @Override

@@ -11,17 +11,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.processhub.deployed.TenantInstance;
-import io.processhub.sample.Links.BlockMode;
-import io.processhub.sample.Links.Route;
 import io.processhub.sample.TenantLoad.Mix;
+import io.processhub.support.TestCluster;
+import io.processhub.support.TestJvm;
 import org.awaitility.core.ConditionTimeoutException;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /**
  * Instances with the defaults of the database preset and long-running tenants, under
@@ -33,8 +32,6 @@ final class TenantDeployment extends Platform {
     private static final Duration CALM = Duration.ofSeconds(3);
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(10);
-
-    final Links links = new Links(this.net);
 
     final LoadBalancer balancer = new LoadBalancer();
 
@@ -53,18 +50,11 @@ final class TenantDeployment extends Platform {
 
     private boolean small;
 
-    private String classPath = SampleJvm.CLASS_PATH;
+    private List<String> classPath = TestJvm.classPath();
 
     private int lastPlace;
 
     private long measuredUntil = System.nanoTime();
-
-    /** A fault or a change of the deployment. */
-    interface Disturbance {
-
-        void run() throws Exception;
-
-    }
 
     TenantDeployment(String name, int addresses, String... options) throws IOException {
         super(name, addresses);
@@ -82,7 +72,7 @@ final class TenantDeployment extends Platform {
     }
 
     /** Set the class path of the instances that start from now on. */
-    void useClassPath(String classPath) {
+    void useClassPath(List<String> classPath) {
         this.classPath = classPath;
     }
 
@@ -110,27 +100,30 @@ final class TenantDeployment extends Platform {
 
     private Instance launch(String role, String... more) throws IOException {
         int place = nextPlace();
-        List<String> arguments = new ArrayList<>(List.of(role));
-        // The database is on the control network, so the members would bind to that.
-        arguments.addAll(arguments(Stream.of(
-                List.of("spring.datasource.url=" + this.postgres.url(),
-                        "processhub.cluster.bind-address=" + Net.address(place), "server.tomcat.accept-count=1000",
-                        "activity.host=" + this.net.here().getHostAddress(), "activity.port=" + this.activity.port()),
-                this.options, List.of(more))
-            .flatMap(List::stream)));
-        List<String> launcher = new ArrayList<>(launcher(place));
+        TestJvm.Builder jvm = this.small ? AotCache.jvm(TenantInstance.class)
+                : productionJvm(TenantInstance.class).classPath(this.classPath);
         if (this.cores > 0) {
             if (!this.limits.containsKey(place)) {
                 this.limits.put(place, new CpuLimit(this.cores));
             }
-            launcher.addAll(0, this.limits.get(place).launcher());
+            jvm.prefix(this.limits.get(place).launcher());
         }
-        String log = this.name + "-" + (this.instances.size() + 1);
-        Instance instance = register(place,
-                this.small ? SampleJvm.startBy(launcher, log, TenantInstance.class, arguments)
-                        : SampleJvm.startUntuned(launcher, log, this.classPath, TenantInstance.class, arguments));
+        // The database is on the control network, so the members would bind to that.
+        List<String> properties = new ArrayList<>(List.of("spring.datasource.url=" + urlOf(this.postgres),
+                "processhub.cluster.bind-address=" + Net.address(place), "server.tomcat.accept-count=1000",
+                "activity.host=" + this.net.here().getHostAddress(), "activity.port=" + this.activity.port()));
+        properties.addAll(this.options);
+        Instance instance = launch(jvm, place, List.of(role), TestCluster.merge(properties, more));
         this.balancer.add(instance);
         return instance;
+    }
+
+    /**
+     * Prepare a JVM as in production: with C2, the default garbage collector and no AOT
+     * cache. The heap is that of a container with 1 GiB.
+     */
+    static TestJvm.Builder productionJvm(Class<?> main) {
+        return TestJvm.of(main).untuned().options("-Xmx768m", "-XX:+ExitOnOutOfMemoryError");
     }
 
     private int nextPlace() {
@@ -263,16 +256,8 @@ final class TenantDeployment extends Platform {
         instance.jvm().resume();
     }
 
-    /** Drop all packets between an instance and the other members. */
-    void isolate(Instance instance) throws IOException {
-        this.links.cut(
-                Route.between(List.of(List.of(instance.place()),
-                        this.net.members().filter((other) -> other != instance.place()).boxed().toList())),
-                BlockMode.DROP);
-    }
-
     void isolate(Instance instance, Duration time) throws IOException {
-        isolate(instance);
+        this.links.isolate(instance.place());
         Trial.hold(time);
         this.links.heal();
     }
@@ -286,7 +271,7 @@ final class TenantDeployment extends Platform {
     }
 
     /** Start a new worker, and stop the oldest one when the new one is ready. */
-    Instance replaceOldest() throws IOException, InterruptedException {
+    Instance replaceOldest() throws IOException {
         Instance started = deploy(1).getFirst();
         Instance oldest = this.workers.getFirst();
         terminate(oldest);

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import io.processhub.sample.Links.BlockMode;
 import io.processhub.sample.Links.Route;
 import io.processhub.sample.Verdict.Span;
+import io.processhub.support.TestJvm;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
@@ -54,7 +55,7 @@ final class Trial {
     /** An action on a single member. */
     interface Action {
 
-        void perform(SampleJvm jvm) throws Exception;
+        void perform(TestJvm jvm) throws Exception;
 
     }
 
@@ -64,9 +65,9 @@ final class Trial {
 
     /** Apply an action to the given members in quick succession. */
     void each(List<Integer> ages, Action action) throws Exception {
-        List<SampleJvm> jvms = places(ages).stream().map(this.cluster::jvm).toList();
+        List<TestJvm> jvms = places(ages).stream().map(this.cluster::jvm).toList();
         this.faultStart = System.nanoTime();
-        for (SampleJvm jvm : jvms) {
+        for (TestJvm jvm : jvms) {
             action.perform(jvm);
         }
         this.healed = System.nanoTime();
@@ -75,7 +76,7 @@ final class Trial {
     /** Kill the given members simultaneously. */
     void kill(List<Integer> ages) throws IOException {
         this.faultStart = System.nanoTime();
-        SampleJvm.kill(places(ages).stream().map(this.cluster::jvm).toList());
+        TestJvm.kill(places(ages).stream().map(this.cluster::jvm).toList());
         this.healed = System.nanoTime();
     }
 
@@ -248,7 +249,7 @@ final class Trial {
     }
 
     private static ConditionFactory await(Duration longest) {
-        return Awaitility.await().atMost(longest).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(100));
+        return Awaitility.await().atMost(longest).pollInterval(Duration.ofMillis(100));
     }
 
 }

@@ -15,8 +15,8 @@ import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static io.processhub.sample.AwaitDefaults.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 /** Tests the application with several members in this JVM. */
 @Tag("extended")
