@@ -346,7 +346,6 @@
               <!-- These tests use NameGenerator, which has a different name before Spring Framework 7.1. -->
               <testExcludes>
                 <testExclude>**/AotSwitchesClusterTest.java</testExclude>
-                <testExclude>**/SeveralHubsAotTest.java</testExclude>
               </testExcludes>
             </configuration>
           </plugin>

@@ -79,11 +79,15 @@ class DistributionStrategiesClusterTest {
             TestMember second = hubs.join();
             String name = second.hub.localMember().name();
             StartOptions options = StartOptions.defaults()
-                .mapping("c0", List.of(first.hub.localMember().name()))
-                .mapping("c1", List.of(name));
+                .mapping(Map.of("c0", List.of(first.hub.localMember().name()), "c1", List.of(name)))
+                .tag("bound")
+                .metadata("tenant", "acme");
             first.template.startAll(idle(0, 2), options).get(30, TimeUnit.SECONDS).orThrow();
             assertThat(hubs.awaitRunning(2))
                 .isEqualTo(Map.of(ChildKey.of("c0"), first.id(), ChildKey.of("c1"), second.id()));
+            assertThat(second.template.withTag("bound")).hasSize(2)
+                .isEqualTo(second.template.withMetadata("tenant", "acme"));
+
             hubs.join();
             assertThat(hubs.awaitRunning(2)).containsEntry(ChildKey.of("c1"), second.id());
             hubs.kill(second);

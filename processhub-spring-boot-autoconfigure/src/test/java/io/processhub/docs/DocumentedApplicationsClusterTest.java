@@ -13,6 +13,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.coordination.HubSettings;
 import io.processhub.distribution.BoundedLoad;
+import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TwoHubsApplication;
@@ -41,6 +42,7 @@ class DocumentedApplicationsClusterTest {
                 settings(directory, "reference/configuration.md", "## Several hubs"));
         assertThat(application.getBeansOfType(ProcessHubTemplate.class)).containsOnlyKeys("games", "prices");
         assertThat(application.getBean(ProcessHubTemplate.class)).isSameAs(application.getBean("prices"));
+        assertThat(application.getBean(HubLifecycle.class).isRunning()).isTrue();
         HubSettings prices = application.getBean("pricesHubSettings", HubSettings.class);
         HubSettings games = application.getBean("gamesHubSettings", HubSettings.class);
         assertThat(prices.distribution()).isInstanceOf(BoundedLoad.class);

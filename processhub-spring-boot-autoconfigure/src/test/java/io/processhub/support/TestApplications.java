@@ -23,6 +23,10 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.health.contributor.CompositeHealthContributor;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -153,6 +157,13 @@ public final class TestApplications implements AutoCloseable {
             return database;
         }
 
+    }
+
+    /** Return the health of an application's first hub. */
+    public static Health health(ApplicationContext context) {
+        CompositeHealthContributor hubs = context.getBean("processHubHealthContributor",
+                CompositeHealthContributor.class);
+        return Objects.requireNonNull(((HealthIndicator) hubs.iterator().next().contributor()).health());
     }
 
     /** Start an application that the caller must close. */

@@ -23,7 +23,6 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Tests gossip on real Hazelcast members. The fanout is one, so every update must be
  * forwarded.
  */
-@Tag("extended")
 class GossipClusterTest {
 
     private static final Gossip GOSSIP = new Gossip(1, false, Gossip.DEFAULT_INTERVAL, Duration.ofSeconds(5));
@@ -54,6 +53,7 @@ class GossipClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void viewsConvergeAfterJoinCrashAndDrain() throws Exception {
         try (TestHubs hubs = new TestHubs(GOSSIP)) {

@@ -97,7 +97,8 @@ class TestKitClusterTest {
     @Test
     void invalidMemberCountIsRejected() {
         assertThatIllegalArgumentException().isThrownBy(() -> cluster(-1)).withMessageStartingWith("members: -1");
-        assertThatIllegalArgumentException().isThrownBy(() -> cluster(6)).withMessageStartingWith("members: 6");
+        assertThatIllegalArgumentException().isThrownBy(() -> cluster(6))
+            .withMessage("members: 6 (expected: at most 5)");
     }
 
     @Tag("extended")
@@ -183,12 +184,6 @@ class TestKitClusterTest {
     @Test
     void aClusterNeedsAnApplication() {
         assertThatIllegalArgumentException().isThrownBy(ClusterTestKit::of).withMessageStartingWith("sources: none");
-    }
-
-    @Test
-    void aClusterHasAtMostFiveMembers() {
-        assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(() -> cluster(6))
-            .withMessage("members: 6 (expected: at most 5)");
     }
 
     @Configuration(proxyBeanMethods = false)

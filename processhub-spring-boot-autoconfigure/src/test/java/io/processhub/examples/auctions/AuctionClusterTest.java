@@ -11,18 +11,19 @@ import io.processhub.examples.auctions.AuctionApi.BidRejected;
 import io.processhub.examples.auctions.AuctionApi.Status;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Primary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 /** Runs the auction from the manual. */
-@Tag("extended")
 class AuctionClusterTest {
 
     @Test
@@ -47,10 +48,14 @@ class AuctionClusterTest {
             clock.advance(Duration.ofMinutes(10));
             cluster.awaitPassivated(AuctionApi.class, "lot-7");
             clock.advance(Duration.ofHours(1));
-            cluster.awaitActive(AuctionApi.class, "lot-7");
+            assertThat(cluster.awaitActive(Auction.class, "lot-7").bean(Clock.class)).isSameAs(clock);
             await().until(() -> lot.status().equals(new Status("bob", 600, false)));
             assertThatExceptionOfType(BidRejected.class).isThrownBy(() -> lot.bid("ada", 700))
                 .withMessage("The auction is not open");
+
+            assertThatIllegalArgumentException().isThrownBy(() -> cluster.awaitActive(Runnable.class, "lot-7"))
+                .withMessageContaining("exactly one entity type");
+            assertThatIllegalStateException().isThrownBy(() -> cluster.clock(clock));
         }
     }
 
@@ -59,6 +64,7 @@ class AuctionClusterTest {
     static class AuctionHouse {
 
         @Bean
+        @Primary
         Clock clock() {
             return Clock.systemUTC();
         }

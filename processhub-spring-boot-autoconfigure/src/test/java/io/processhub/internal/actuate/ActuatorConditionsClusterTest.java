@@ -83,7 +83,9 @@ class ActuatorConditionsClusterTest {
                 .hasSingleBean(Hub.class)
                 .doesNotHaveBean("processHubEndpoint")
                 .doesNotHaveBean("processHubMeters")
-                .doesNotHaveBean("processHubChildObserver"));
+                .doesNotHaveBean("processHubChildObserver")
+                .matches((started) -> !missing.endsWith(".health")
+                        || !started.containsBean("processHubHealthContributor")));
     }
 
     @Test

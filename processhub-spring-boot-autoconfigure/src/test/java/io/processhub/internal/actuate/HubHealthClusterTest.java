@@ -27,7 +27,6 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
-import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
@@ -153,37 +152,10 @@ class HubHealthClusterTest {
         });
     }
 
-    @Tag("extended")
-    @Test
-    void hubWithQuorumIsUpAndReportsVisibleMembers() {
-        withQuorumOfTwo().run((first) -> withQuorumOfTwo().run((second) -> withQuorumOfTwo().run((third) -> {
-            HubHealthIndicator indicator = indicator(first);
-            await().untilAsserted(() -> {
-                Health health = indicator.health();
-                assertThat(health.getStatus()).isEqualTo(Status.UP);
-                assertThat(health.getDetails()).containsEntry("visible", 3).containsEntry("required", 2).hasSize(2);
-            });
-        })));
-    }
-
     @Test
     void indicatorCanBeDisabled() {
         this.runner.withPropertyValues("management.health.processhub.enabled=false")
             .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(HealthContributor.class));
-    }
-
-    @Test
-    void noIndicatorWhenHubIsDisabled() {
-        this.runner.withPropertyValues("processhub.enabled=false")
-            .run((context) -> assertThat(context).hasNotFailed().doesNotHaveBean(HealthContributor.class));
-    }
-
-    @Test
-    void hubStartsWithoutHealthModule() {
-        this.runner.withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
-            .run((context) -> assertThat(context).hasNotFailed()
-                .hasSingleBean(Hub.class)
-                .doesNotHaveBean("processHubHealthContributor"));
     }
 
     /** Return a runner for a member that requires a quorum of two. */

@@ -109,7 +109,6 @@ class AotSwitchesClusterTest {
     }
 
     @Test
-    @Tag("long")
     void namesPrimaryAndDurabilityOfSeveralHubsAreReadAtRunTime() throws Exception {
         Class<?> several = process("Several", "processhub.hubs.prices.hub-id=prices");
         try (GenericApplicationContext context = run(several, "processhub.hubs.games.hub-id=games",
@@ -118,6 +117,7 @@ class AotSwitchesClusterTest {
             assertThat(context.getBeanNamesForType(ProcessHubTemplate.class)).containsOnly("games", "chess");
             assertThat(context.getBean(ProcessHubTemplate.class)).isSameAs(context.getBean("chess"));
             assertThat(context.getBeanNamesForType(RegistryStore.class)).contains("gamesRegistryStore");
+            assertThat(context.containsBean("pricesHubSettings")).isFalse();
         }
         assertThatRuntimeException().isThrownBy(() -> run(several).close()).withMessageContaining("processhub.hubs");
     }

@@ -8,13 +8,11 @@ import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.runtime.RegistryStore;
-import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.Counters.Web;
 import io.processhub.support.Counters.Worker;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
-import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,19 +77,6 @@ class DatabasePresetClusterTest {
             assertThat(copy.jdbc().queryForList("select 1 from PROCESSHUB_MEMBER")).hasSize(1);
             assertThat(copy.startHub(Worker.class, plain).members()).hasSize(1);
             assertThat(production.members()).hasSize(1);
-        }
-    }
-
-    @Tag("extended")
-    @Test
-    void theTestKitRunsAnApplicationWithThePreset() {
-        try (ClusterTestKit kit = TestApplications.kit(Worker.class)
-            .properties("processhub.preset=database", "spring.main.web-application-type=none",
-                    "test.database=" + H2Databases.url(), "processhub.children[0].id=m",
-                    "processhub.children[0].type=meter")
-            .start(2)) {
-            kit.kill(kit.awaitRunning("m"));
-            assertThat(kit.awaitRunning("m").hub().client(CounterApi.class, "m").add(1)).isOne();
         }
     }
 

@@ -186,6 +186,8 @@ class FailureReportClusterTest {
         assertThat(output).contains("APPLICATION FAILED TO START",
                 "The hub cannot use the application's Hazelcast instance:", "hazelcast.shutdownhook.enabled",
                 "HigherEpochMergePolicy", "HazelcastConfigs.complete(config)", "@Bean(defaultCandidate = false)");
+        assertThat(Hazelcast.getAllHazelcastInstances())
+            .noneMatch((instance) -> instance.getConfig().getClusterName().equals(this.cluster.name()));
     }
 
     @Test
@@ -210,13 +212,6 @@ class FailureReportClusterTest {
     void unrelatedMissingClassIsLeftToBoot(CapturedOutput output) {
         fail(LacksOther.class);
         assertThat(output).doesNotContain("hazelcast.version");
-    }
-
-    @Test
-    void failedStartupShutsDownHazelcastMember() {
-        fail(OwnInstance.class);
-        assertThat(Hazelcast.getAllHazelcastInstances())
-            .noneMatch((instance) -> instance.getConfig().getClusterName().equals(this.cluster.name()));
     }
 
     /** Start with only this file, because command-line properties would override it. */

@@ -17,12 +17,10 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.HubNotRunningException;
 import io.processhub.HubProcess;
-import io.processhub.MemberId;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.RestartPolicy;
-import io.processhub.Scope;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.support.TestApplications;
@@ -86,6 +84,7 @@ class HubContextClusterTest {
                 ChildSpec.of("lost", "tikker", null), ChildSpec.of("odd", "ticker", new Object[0])))
             .join();
         assertThat(result.ids()).containsExactly("good");
+        assertThat(result.rolledBack()).isFalse();
         assertThat(result.errors()).extracting(ChildError::message)
             .containsExactlyInAnyOrder("child 'lost' has the unknown type 'tikker' (known: failing, ticker)",
                     "invalid arguments for child 'odd': [] (expected: an object with interval, count)");
@@ -135,29 +134,6 @@ class HubContextClusterTest {
         while (event != null && !(event instanceof ProcessHubEvent.ChildParked));
         assertThat(event).isInstanceOf(ProcessHubEvent.ChildParked.class);
         assertThat(hub.isAlive()).isTrue();
-    }
-
-    @Test
-    void twoApplicationsFormOneHubAndSurvivorRunsAllChildren() {
-        ConfigurableApplicationContext first = application();
-        ProcessHubTemplate one = first.getBean(ProcessHubTemplate.class);
-        ProcessHubTemplate other = application().getBean(ProcessHubTemplate.class);
-        await().until(() -> one.members().size() == 2 && other.members().size() == 2);
-        List<ChildSpec> specs = IntStream.range(0, 100)
-            .mapToObj((i) -> ChildSpec.of("child-" + i, Ticker.class, ARGS))
-            .toList();
-        one.startAll(specs).join().orThrow();
-        await().until(() -> other.children().size() == 100);
-        assertThat(one.children(Scope.LOCAL)).isNotEmpty().hasSizeLessThan(100);
-        MemberId remaining = other.localMember().id();
-        first.close();
-        await().until(() -> holders(other).allMatch(remaining::equals));
-        assertThat(other.children(Scope.LOCAL)).hasSize(100);
-        await().until(() -> other.members().size() == 1);
-    }
-
-    private static Stream<MemberId> holders(ProcessHubTemplate hub) {
-        return hub.children().stream().flatMap((row) -> row.claims().stream()).map(Claim::member);
     }
 
     private ConfigurableApplicationContext application(String... properties) {

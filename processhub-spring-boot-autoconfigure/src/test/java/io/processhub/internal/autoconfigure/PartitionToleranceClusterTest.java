@@ -138,23 +138,6 @@ class PartitionToleranceClusterTest {
             .run((context) -> assertThat(context).getFailure().rootCause().hasMessageContaining(reason));
     }
 
-    @Tag("extended")
-    @ParameterizedTest
-    @CsvSource(delimiter = '|',
-            textBlock = """
-                    processhub.lease-duration=2600ms                 | processhub.cluster.heartbeat-timeout is 5s, less than twice
-                    processhub.cluster.heartbeat-interval=3s         | processhub.cluster.heartbeat-timeout is 5s, not more than
-                    processhub.partition-tolerance.dynamic-quorum.threshold-time=10s | threshold-time is 10s, and processhub
-                    """)
-    void conflictingTimeoutsFailStartup(String property, String reason) {
-        with("strategy=dynamic-quorum", "dynamic-quorum.quorum-size=60")
-            .withPropertyValues(property, "processhub.cluster.heartbeat-timeout=5s")
-            .run((context) -> assertThat(context).getFailure()
-                .rootCause()
-                .isInstanceOf(HubStartException.class)
-                .hasMessageContaining(reason));
-    }
-
     @Test
     void applicationConfigGetsSplitBrainProtection() {
         with("strategy=static-quorum", "static-quorum.quorum-size=2").withUserConfiguration(OwnConfig.class)

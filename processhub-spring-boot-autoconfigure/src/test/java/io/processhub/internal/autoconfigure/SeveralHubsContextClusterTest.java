@@ -19,7 +19,6 @@ import io.processhub.Scope;
 import io.processhub.coordination.HubSettings;
 import io.processhub.distribution.BoundedLoad;
 import io.processhub.distribution.ConsistentHashing;
-import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TwoHubsApplication;
 import org.awaitility.core.ThrowingRunnable;
@@ -126,13 +125,6 @@ class SeveralHubsContextClusterTest {
         });
     }
 
-    @Test
-    void primaryHubIsInjectedWithoutQualifier() {
-        ConfigurableApplicationContext application = start("processhub.primary=games");
-        assertThat(application.getBean(ProcessHubTemplate.class)).isSameAs(hub(application, "games"));
-        assertThat(application.getBean(HubLifecycle.class).isRunning()).isTrue();
-    }
-
     @Tag("extended")
     @Test
     void hubOnTwoOfThreeMembersIsIndependentOfThirdMember() {
@@ -160,6 +152,10 @@ class SeveralHubsContextClusterTest {
         eventually(() -> assertThat(games).allMatch((hub) -> hub.quorum().held()));
         eventually(() -> assertThat(games.getFirst().find("c0").flatMap((row) -> row.active()).map(Claim::state))
             .contains(Claim.State.RUNNING));
+
+        hub(with.getFirst(), "prices").stopHub().join();
+        eventually(() -> assertThat(hub(with.getLast(), "prices").children(Scope.LOCAL)).hasSize(CHILDREN));
+        assertThat(games).allSatisfy((hub) -> assertThat(hub.members()).hasSize(2));
     }
 
     @PlainApplication

@@ -53,13 +53,6 @@ class ZonesClusterTest {
     }
 
     @Test
-    void allStatesSurviveTheLossOfAZone() {
-        start(Application.class, List.of("a", "a", "b"));
-        assertThat(this.hubs.getLast().localMember().labels()).containsEntry("zone", "b");
-        assertThat(statesAfterKilling(2)).isEqualTo(300);
-    }
-
-    @Test
     @Tag("extended")
     void statesAreLostWithoutZones() {
         start(Application.class, List.of("", "", ""));
@@ -74,13 +67,13 @@ class ZonesClusterTest {
     }
 
     @Test
-    @Tag("extended")
     @ExtendWith(OutputCaptureExtension.class)
     void zonesTakeEffectWhenTheLastMemberWithoutOneLeaves(CapturedOutput output) {
         var old = this.applications.start(Application.class);
         start(Application.class, List.of("a", "a", "b"));
         await().until(() -> this.hubs.getLast().members().size() == 4);
         assertThat(output).contains("have no zone");
+        assertThat(this.hubs.getLast().localMember().labels()).containsEntry("zone", "b");
         old.close();
         assertThat(statesAfterKilling(2)).isEqualTo(300);
     }

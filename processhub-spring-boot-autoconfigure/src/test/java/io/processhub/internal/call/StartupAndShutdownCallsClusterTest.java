@@ -17,7 +17,6 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -97,13 +96,6 @@ class StartupAndShutdownCallsClusterTest {
     }
 
     @Test
-    void aRunnerMayStartAChildAndAskIt() {
-        try (TestApplications applications = new TestApplications()) {
-            assertThat(applications.start(Asking.class).getBean(Asking.class).reply).isEqualTo("yes");
-        }
-    }
-
-    @Test
     void blockingRunnerDelaysChildrenOnlyUntilStartupTimeout() {
         try (TestApplications applications = new TestApplications()) {
             applications.start(Waiting.class, "processhub.startup-timeout=100ms", "processhub.children[0].id=listener",
@@ -134,8 +126,6 @@ class StartupAndShutdownCallsClusterTest {
 
         private final ProcessHubTemplate hub;
 
-        private @Nullable String reply;
-
         Asking(ProcessHubTemplate hub) {
             this.hub = hub;
         }
@@ -143,7 +133,7 @@ class StartupAndShutdownCallsClusterTest {
         @Override
         public void run(ApplicationArguments args) {
             this.hub.start(ChildSpec.of("a", Listener.class)).join().orThrow();
-            this.reply = this.hub.ask("a", "are you there?", String.class).join();
+            assertThat(this.hub.ask("a", "are you there?", String.class).join()).isEqualTo("yes");
         }
 
     }

@@ -88,21 +88,6 @@ class CheckpointClusterTest {
     }
 
     @Test
-    void aRestartAfterAFailureBeginsWithTheNewestCheckpoint() throws Exception {
-        TestMember member = join();
-        TallyApi tally = start(member, "a");
-        for (int i = 0; i < 7; i++) {
-            tally.count();
-        }
-        assertThat(tally.checkpoint()).isEqualTo(7);
-        tally.count();
-        failAll(member);
-        await().until(() -> this.behavior.runs.get() == 2);
-        assertThat(tally.value()).isEqualTo(7);
-        await().until(() -> member.template.find("a").flatMap(ChildRecord::active).orElseThrow().incarnation() == 2);
-    }
-
-    @Test
     void aTakeoverBeginsWithTheNewestCheckpoint() throws Exception {
         TestMember first = join();
         TestMember second = join();
@@ -228,6 +213,7 @@ class CheckpointClusterTest {
                     + " \\(expected: at most 1048576, which is processhub.max-state-size\\)");
         assertThat(tally.checkpointUnserializable()).startsWith("state of child 'a': " + Tally.Count.class.getName())
             .contains("cannot be serialized", "nobody may read this");
+        tally.count();
         failAll(member);
         await().until(() -> this.behavior.runs.get() == 2);
         assertThat(tally.value()).isEqualTo(1);

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
@@ -16,6 +17,7 @@ import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
+import io.processhub.ProcessHubEvent.ChildrenMigrated;
 import io.processhub.ProcessHubEvent.HandoverDelivered;
 import io.processhub.ProcessHubEvent.HandoverOutcome;
 import io.processhub.ProcessHubEvent.MigrationDeferred;
@@ -75,7 +77,9 @@ class HandoverClusterTest {
     private TestMember counting() throws Exception {
         TestMember member = join(this.behavior);
         member.template
-            .startAll(IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("t" + i, "tally", null)).toList())
+            .startAll(IntStream.range(0, CHILDREN)
+                .mapToObj((i) -> ChildSpec.of("t" + i, "tally", null).metadata("number", "" + i))
+                .toList())
             .get(30, TimeUnit.SECONDS)
             .orThrow();
         for (int i = 0; i < CHILDREN; i++) {
@@ -120,13 +124,23 @@ class HandoverClusterTest {
         assertThat(after).hasSize(CHILDREN);
         assertThat(counts(second)).isEqualTo(zeroTo(CHILDREN));
         int moved = second.workers.running().size();
-        assertThat(handovers(first)).hasSize(moved)
-            .allSatisfy((event) -> assertThat(event.outcome()).isEqualTo(HandoverOutcome.DELIVERED))
-            .allSatisfy((event) -> assertThat(event.reason()).isNull());
-        assertThat(this.targetBehavior.built.get()).isEqualTo(moved);
-        assertThat(first.workers.destroyed()).isEqualTo(moved);
+        await().untilAsserted(() -> {
+            assertThat(handovers(first)).hasSize(moved)
+                .allSatisfy((event) -> assertThat(event.outcome()).isEqualTo(HandoverOutcome.DELIVERED))
+                .allSatisfy((event) -> assertThat(event.reason()).isNull());
+            assertThat(this.targetBehavior.built.get()).isEqualTo(moved);
+            assertThat(first.workers.destroyed()).isEqualTo(moved);
+            assertThat(Stream.of(first, second).flatMap((member) -> events(member, ChildrenMigrated.class).stream()))
+                .flatMap(ChildrenMigrated::keys)
+                .containsAll(second.workers.running().keySet());
+        });
+        assertThat(second.template.children())
+            .allMatch((row) -> row.key().value().equals("t" + row.spec().metadata().get("number")));
         this.hubs.leave(second);
         this.hubs.awaitRunning(CHILDREN);
+        assertThat(second.events).hasAtLeastOneElementOfType(ProcessHubEvent.HubStopping.class)
+            .hasAtLeastOneElementOfType(ProcessHubEvent.DrainCompleted.class);
+        await().until(() -> first.events.contains(new ProcessHubEvent.MemberLeft(second.hub.localMember())));
         assertThat(counts(first)).isEqualTo(zeroTo(CHILDREN));
     }
 

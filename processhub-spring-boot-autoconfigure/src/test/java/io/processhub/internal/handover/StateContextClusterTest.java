@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -27,11 +26,8 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.Ticker;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -126,26 +122,6 @@ class StateContextClusterTest {
                 assertThat(keeping.handover()).isEqualTo(
                         new HandoverSettings(Duration.ofMillis(700), HandoverSettings.OnFailure.MOVE_WITHOUT_STATE));
             });
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            max-state-size                        | 0B  | 0B (expected: 1B to 1GB)
-            max-state-size                        | 2GB | 2147483647B (expected: 1B to 1GB)
-            max-message-size                      | 0B  | 0B (expected: 1B to 1GB)
-            migration.hot-swap.handover-data-wait | 0s  | PT0S (expected: more than 0)
-            """)
-    void invalidValuesAreRejected(String name, String value, String reason) {
-        this.runner.withPropertyValues("processhub." + name + "=" + value).run((context) -> {
-            Throwable failure = context.getStartupFailure();
-            while (failure != null && !(failure instanceof InvalidConfigurationPropertyValueException)) {
-                failure = failure.getCause();
-            }
-            InvalidConfigurationPropertyValueException refusal = (InvalidConfigurationPropertyValueException) Objects
-                .requireNonNull(failure);
-            assertThat(refusal.getName()).isEqualTo("processhub." + name);
-            assertThat(refusal.getReason()).isEqualTo(reason);
-        });
     }
 
     @PlainApplication

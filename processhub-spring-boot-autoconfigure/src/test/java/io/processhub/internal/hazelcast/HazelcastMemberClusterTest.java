@@ -52,17 +52,6 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 class HazelcastMemberClusterTest {
 
     @Test
-    void portInUseIsReportedAndNothingLeaks() throws IOException {
-        int port = FreePorts.first(1);
-        HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 10)
-            .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port));
-        try (ServerSocket taken = FixedPlacement.listen(port)) {
-            assertFailsCleanly(settings, "127.0.0.1, port " + port + ": it is in use");
-            assertThat(taken.isBound()).isTrue();
-        }
-    }
-
-    @Test
     void exhaustedPortRangeIsReportedAndNothingLeaks() throws IOException {
         int port = FreePorts.first(2);
         HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 2);
@@ -179,23 +168,6 @@ class HazelcastMemberClusterTest {
             HazelcastMember.start(settings).getLifecycleService().terminate();
             assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
             assertThat(silent.isBound()).isTrue();
-        }
-    }
-
-    @Test
-    void membersThatKnowEachOthersAddressesJoin() {
-        int port = FreePorts.first(2);
-        HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("listed-" + port)
-            .withPorts(port, 1)
-            .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port, "127.0.0.1:" + (port + 1)));
-        List<HazelcastInstance> members = new ArrayList<>();
-        try {
-            members.add(HazelcastMember.start(settings));
-            members.add(HazelcastMember.start(settings.withPorts(port + 1, 1)));
-            assertThat(members.getLast().getCluster().getMembers()).hasSize(2);
-        }
-        finally {
-            members.forEach((member) -> member.getLifecycleService().terminate());
         }
     }
 

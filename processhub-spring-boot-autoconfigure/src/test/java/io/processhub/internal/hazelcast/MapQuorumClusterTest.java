@@ -60,19 +60,6 @@ class MapQuorumClusterTest {
     }
 
     @Test
-    void writesAreRejectedBelowQuorumAndAcceptedAtQuorum() {
-        HazelcastInstance first = start(new MapQuorum(2));
-        assertRejected(first, "alone");
-        HazelcastInstance second = start(new MapQuorum(2));
-        awaitWrite(first, "together");
-        awaitWrite(second, "too");
-        second.getLifecycleService().terminate();
-        await().untilAsserted(() -> assertRejected(first, "alone again"));
-        start(new MapQuorum(2));
-        awaitWrite(first, "together again");
-    }
-
-    @Test
     void writesSucceedImmediatelyAfterFirstQuorumCheck() throws Exception {
         MapQuorum quorum = new MapQuorum(1);
         HazelcastInstance member = start(quorum);
@@ -99,24 +86,16 @@ class MapQuorumClusterTest {
     }
 
     @Test
-    void quorumSizeCanChangeAtRuntime() {
-        MapQuorum quorum = new MapQuorum(1);
-        HazelcastInstance member = start(quorum);
-        awaitWrite(member, "enough");
-        quorum.require(2);
-        await().untilAsserted(() -> assertRejected(member, "too few"));
-        quorum.require(0);
-        awaitWrite(member, "any number will do");
-    }
-
-    @Test
     void eachHubHasItsOwnQuorumSize() throws Exception {
         Config config = HazelcastConfigs.protect(HazelcastConfigs.of(this.settings), "hub", new MapQuorum(1));
-        HazelcastInstance member = start(HazelcastConfigs.protect(config, "other", new MapQuorum(2)));
+        MapQuorum other = new MapQuorum(2);
+        HazelcastInstance member = start(HazelcastConfigs.protect(config, "other", other));
         awaitWrite(member, "a");
         assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> write(member, "other", "b"))
             .withCauseInstanceOf(SplitBrainProtectionException.class);
         assertThat(write(member, "unprotected", "c")).isNotNull();
+        other.require(0);
+        await().ignoreExceptions().until(() -> write(member, "other", "b") != null);
     }
 
     @Test

@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
@@ -68,7 +66,8 @@ class HubRestartClusterTest {
             MemberId before = second.id();
             second.hub.stop(STOP_TIMEOUT);
             assertThat(second.workers.running()).isEmpty();
-            await().until(() -> first.template.members().size() == 2);
+            // Below the silence timeout, so that a missing Goodbye message is detected.
+            await().atMost(Duration.ofSeconds(5)).until(() -> first.template.members().size() == 2);
             await().until(() -> hubs.running().size() == CHILDREN);
             second.hub.start();
             hubs.awaitMembers(3);
@@ -157,10 +156,15 @@ class HubRestartClusterTest {
 
     @Test
     void aHubWhoseClusterIsLostDoesNotStartAgain() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
+        try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
             TestHubs.TestMember only = hubs.join();
+            await().until(() -> only.hub.quorum().held());
+            only.template.start(ChildSpec.of("x", "idle", null)).join().orThrow();
+            hubs.awaitRunning(1);
+            assertThat(only.hub.endedBecause()).isEmpty();
             only.kill();
-            await().until(() -> only.hub.endedBecause().isPresent());
+            await().until(() -> !only.hub.isAlive() && only.workers.running().isEmpty());
+            assertThat(only.hub.endedBecause()).hasValue("Hazelcast has shut down");
             only.hub.stop(Duration.ofMillis(1));
             assertThatIllegalStateException().isThrownBy(only.hub::start)
                 .withMessageContaining("it lost its cluster")
@@ -178,7 +182,8 @@ class HubRestartClusterTest {
             tally.count();
             tally.checkpoint();
             only.hub.stop(STOP_TIMEOUT);
-            assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(tally::value);
+            assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(tally::value)
+                .withMessageContaining("test");
             only.hub.start();
             await().until(() -> only.workers.running().size() == 1);
             assertThat(tally.value()).isEqualTo(1);
@@ -187,26 +192,29 @@ class HubRestartClusterTest {
 
     @Test
     void hubCannotRestartUntilStuckChildHasEnded() throws Exception {
-        CountDownLatch mayEnd = new CountDownLatch(1);
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
         try (TestHubs hubs = new TestHubs()) {
             TestHubs.TestMember only = hubs.join(() -> new TestChildTypes().with("stubborn", (child) -> {
-                while (mayEnd.getCount() > 0) {
-                    LockSupport.parkNanos(1_000_000);
-                }
+                mayEnd.join();
                 Thread.sleep(Long.MAX_VALUE);
             }));
             only.template.start(ChildSpec.of("s", "stubborn", null)).get(60, TimeUnit.SECONDS).orThrow();
-            await().until(() -> only.workers.running().size() == 1);
+            only.template.start(ChildSpec.of("other", "idle", null)).join().orThrow();
+            hubs.awaitRunning(2);
             only.hub.stop(Duration.ZERO);
+            assertThat(only.workers.running()).containsOnlyKeys(ChildKey.of("s"));
+            assertThat(only.template.isAlive()).isFalse();
+            assertThatExceptionOfType(HubNotRunningException.class)
+                .isThrownBy(() -> only.template.start(ChildSpec.of("late", "idle", null)));
             assertThatIllegalStateException().isThrownBy(only.hub::start)
                 .withMessageContaining("until these children have stopped: [s]");
-            mayEnd.countDown();
+            mayEnd.complete(null);
             await().until(() -> only.workers.running().isEmpty());
             await().ignoreExceptions().until(() -> {
                 only.hub.start();
                 return true;
             });
-            hubs.awaitRunning(1, TestApplications.LONG);
+            hubs.awaitRunning(2);
         }
     }
 

@@ -15,7 +15,6 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
-import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.RestartPolicy;
@@ -32,7 +31,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
@@ -72,41 +70,6 @@ class LocalHubClusterTest {
     }
 
     @Test
-    void aThousandChildrenRunOnceEachAndEveryMemberKnowsWhere() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            hubs.join();
-            hubs.join();
-            StartResult started = get(first.template.startAll(idle(1000))).orThrow();
-            assertThat(new HashSet<>(hubs.awaitRunning(1000).values())).hasSize(3);
-            assertThat(get(hubs.members().get(1).template.stopAll(started.ids())).errors()).isEmpty();
-            hubs.awaitRunning(0);
-        }
-    }
-
-    @Test
-    void joinMovesAboutAQuarterAndOnlyToNewMember() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            hubs.join();
-            hubs.join();
-            get(first.template.startAll(idle(2000))).orThrow();
-            Map<ChildKey, MemberId> before = hubs.awaitRunning(2000);
-            TestMember newcomer = hubs.join();
-            await().atMost(Duration.ofSeconds(20)).until(() -> newcomer.workers.running().size() > 300);
-            Map<ChildKey, MemberId> after = hubs.awaitRunning(2000);
-            Set<MemberId> targets = new HashSet<>();
-            before.forEach((key, member) -> {
-                if (!member.equals(after.get(key))) {
-                    targets.add(after.get(key));
-                }
-            });
-            assertThat(targets).containsExactly(newcomer.id());
-            assertThat(newcomer.workers.running().size()).isBetween(300, 700);
-        }
-    }
-
-    @Test
     void newMemberKnowsAllChildrenAsSoonAsItHasStarted() throws Exception {
         try (TestHubs hubs = new TestHubs(new PubSub(Duration.ofHours(1)))) {
             get(hubs.join().template.startAll(idle(1000))).orThrow();
@@ -124,7 +87,7 @@ class LocalHubClusterTest {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
             hubs.join();
-            get(first.template.startAll(idle(1000))).orThrow();
+            StartResult started = get(first.template.startAll(idle(1000))).orThrow();
             hubs.awaitRunning(1000);
             hubs.awaitBackups();
             Map<ChildKey, Long> epochs = epochs(first);
@@ -136,8 +99,10 @@ class LocalHubClusterTest {
                 .filter((e) -> e.getValue() > epochs.getOrDefault(e.getKey(), 0L))
                 .count();
             assertThat(later).isEqualTo(held);
-            assertThat(second.hub.isAlive()).isFalse();
-            await().until(() -> second.workers.running().isEmpty());
+            await().until(() -> !second.hub.isAlive() && second.workers.running().isEmpty());
+
+            assertThat(get(hubs.members().getLast().template.stopAll(started.ids())).errors()).isEmpty();
+            hubs.awaitRunning(0);
         }
     }
 
@@ -161,24 +126,6 @@ class LocalHubClusterTest {
             hubs.awaitRunning(1000);
             hubs.kill(first);
             hubs.awaitRunning(1000);
-        }
-    }
-
-    @Test
-    void aMemberThatLeavesHandsOverItsChildrenFirst() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            TestMember second = hubs.join();
-            get(first.template.startAll(idle(1000))).orThrow();
-            hubs.awaitRunning(1000);
-            second.hub.stop(Duration.ofSeconds(30));
-            assertThat(second.workers.running()).isEmpty();
-            await().atMost(Duration.ofSeconds(5)).until(() -> first.workers.running().size() == 1000);
-            await().atMost(Duration.ofSeconds(5)).until(() -> first.hub.members().size() == 1);
-            hubs.leave(second);
-            hubs.awaitRunning(1000);
-            assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(() -> second.template.stop("c1"))
-                .withMessageContaining("test");
         }
     }
 

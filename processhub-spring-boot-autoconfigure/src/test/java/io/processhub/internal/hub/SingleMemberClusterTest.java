@@ -1,8 +1,6 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildError;
@@ -10,7 +8,6 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
-import io.processhub.HubNotRunningException;
 import io.processhub.RestartPolicy;
 import io.processhub.RestartPolicy.Mode;
 import io.processhub.Role;
@@ -22,7 +19,6 @@ import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -30,7 +26,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests the template's operations on a single member that all tests share. */
@@ -38,8 +33,6 @@ import static org.awaitility.Awaitility.await;
 class SingleMemberClusterTest {
 
     private static final TestHubs HUBS = new TestHubs();
-
-    private static final CompletableFuture<Void> RELEASE = new CompletableFuture<>();
 
     @BeforeAll
     static void join() throws InterruptedException {
@@ -51,7 +44,7 @@ class SingleMemberClusterTest {
 
     @AfterAll
     static void close() {
-        RELEASE.complete(null);
+
         HUBS.close();
     }
 
@@ -96,17 +89,6 @@ class SingleMemberClusterTest {
                 ChildSpec.of("newer", "idle", null));
         assertThat(refused.ids()).isEmpty();
         assertThat(member().template.find("newer")).isEmpty();
-    }
-
-    @Test
-    void validChildrenOfBatchStartWithoutRollback() throws Exception {
-        StartResult result = start(StartOptions.defaults(), ChildSpec.of("good", "idle", null),
-                ChildSpec.of("bad-1", "nonsense", null), ChildSpec.of("bad-2", "nonsense", null));
-        assertThat(result.ids()).containsExactly("good");
-        assertThat(result.rolledBack()).isFalse();
-        assertThat(result.errors()).extracting(ChildError::key)
-            .containsExactlyInAnyOrder(ChildKey.of("bad-1"), ChildKey.of("bad-2"));
-        await().until(() -> find("good").active().orElseThrow().state() == Claim.State.RUNNING);
     }
 
     @Test
@@ -163,25 +145,6 @@ class SingleMemberClusterTest {
         member().template.stop("twice").get(30, TimeUnit.SECONDS).orThrow();
         start(StartOptions.defaults(), ChildSpec.of("twice", "idle", null)).orThrow();
         assertThat(find("twice").epoch()).isGreaterThan(before);
-    }
-
-    /** Uses its own hub because it stops the hub. */
-    @Tag("extended")
-    @Test
-    void hubStopsEvenIfChildIsStuck() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember ending = hubs.join(() -> new TestChildTypes().with("deaf", (child) -> RELEASE.join()));
-            ending.template.startAll(List.of(ChildSpec.of("deaf", "deaf", null), ChildSpec.of("other", "idle", null)))
-                .get(30, TimeUnit.SECONDS)
-                .orThrow();
-            hubs.awaitRunning(2);
-            ending.hub.stop(Duration.ofMillis(100));
-            assertThat(ending.workers.running()).containsOnlyKeys(ChildKey.of("deaf"));
-            assertThat(ending.template.isAlive()).isFalse();
-            assertThatExceptionOfType(HubNotRunningException.class)
-                .isThrownBy(() -> ending.template.start(ChildSpec.of("late", "idle", null)));
-            RELEASE.complete(null);
-        }
     }
 
 }

@@ -2,7 +2,6 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,16 +14,11 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionStrategy;
-import io.processhub.LoadSampling;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
-import io.processhub.RestartPolicy;
-import io.processhub.StartOptions;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.distribution.ConsistentHashing;
-import io.processhub.distribution.Guided;
-import io.processhub.distribution.LoadBalancer;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
@@ -83,33 +77,6 @@ class SixMembersClusterTest {
             .filter(ProcessHubEvent.ChildRestarted.class::isInstance)).hasSize(CHILDREN);
     }
 
-    @Test
-    void loadBalancerUsesAllMembersAndEveryMemberIsNotified() throws Exception {
-        LoadBalancer strategy = new LoadBalancer(new LoadSampling(Duration.ofSeconds(30), 30, 0.9), false);
-        try (TestHubs hubs = six(new TestHubs(RestartPolicy.DEFAULT, strategy))) {
-            assertThat(new HashSet<>(start(hubs).values())).hasSize(6);
-            assertAllMembersNotified(hubs, ProcessHubEvent.RegistryInserted.class, (event) -> event.row().key());
-            assertEveryoneKnowsTheSpecs(hubs);
-            stop(hubs);
-        }
-    }
-
-    @Test
-    void guidedChildrenRunExactlyWhereTheyAreMappedTo() throws Exception {
-        try (TestHubs hubs = six(new TestHubs(RestartPolicy.DEFAULT, new Guided(false)))) {
-            Map<ChildKey, MemberId> expected = new HashMap<>();
-            Map<String, List<String>> mapping = new HashMap<>();
-            for (ChildSpec spec : SPECS) {
-                Member member = hubs.members().get(expected.size() % 6).hub.localMember();
-                expected.put(spec.key(), member.id());
-                mapping.put(spec.key().value(), List.of(member.name()));
-            }
-            assertThat(start(hubs, StartOptions.defaults().mapping(mapping))).isEqualTo(expected);
-            assertEveryoneKnowsTheSpecs(hubs);
-            stop(hubs);
-        }
-    }
-
     /**
      * The strategy publishes no updates, so views converge only by periodic
      * synchronization.
@@ -146,11 +113,8 @@ class SixMembersClusterTest {
     }
 
     private static Map<ChildKey, MemberId> start(TestHubs hubs) throws Exception {
-        return start(hubs, StartOptions.defaults());
-    }
 
-    private static Map<ChildKey, MemberId> start(TestHubs hubs, StartOptions options) throws Exception {
-        hubs.members().getFirst().template.startAll(SPECS, options).get(60, TimeUnit.SECONDS).orThrow();
+        hubs.members().getFirst().template.startAll(SPECS).get(60, TimeUnit.SECONDS).orThrow();
         return hubs.awaitRunning(CHILDREN, TestApplications.LONG);
     }
 

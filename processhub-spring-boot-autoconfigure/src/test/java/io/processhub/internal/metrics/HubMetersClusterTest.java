@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,6 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -101,6 +104,11 @@ class HubMetersClusterTest {
                 // which would distort the counts.
                 "processhub.lease-duration=2500ms", "processhub.messages.receivers.idle.max-concurrent=1");
         eventually(() -> assertThat(sum("processhub_quorum", "hub=\"default\"")).isEqualTo(3));
+        eventually(() -> {
+            Health health = TestApplications.health(alone().context());
+            assertThat(health.getStatus()).isEqualTo(Status.UP);
+            assertThat(health.getDetails()).isEqualTo(Map.of("visible", 3, "required", 2));
+        });
         startChildren();
         eventually(() -> {
             assertThat(sum("processhub_children", "type=\"idle\"", RUNNING, "role=\"active\"")).isEqualTo(IDLE);

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
+import io.processhub.HubNotRunningException;
 import io.processhub.StartOptions;
 import io.processhub.migration.HotSwap;
 import io.processhub.support.LongRun;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 /** Tests many continuously working children while members join and leave gracefully. */
@@ -45,47 +48,21 @@ class HotSwapClusterTest {
         return joined;
     }
 
-    /**
-     * Print the children's downtime, which depends on the machine and is not asserted.
-     */
-    private void print(String what, List<Long> pauses) {
-        assertThat(pauses).isNotEmpty();
-        StringBuilder histogram = new StringBuilder();
-        for (int millis = 1; millis <= 4096; millis *= 2) {
-            long limit = millis;
-            histogram.append(" <%d ms: %d".formatted(millis,
-                    pauses.stream().filter((pause) -> pause < limit * 1_000_000 && pause >= limit * 500_000).count()));
-        }
-        System.out.printf("%s: %d moved, pause p50 %.1f ms, p99 %.1f ms, longest %.1f ms;%s%n", what, pauses.size(),
-                pauses.get(pauses.size() / 2) / 1e6, pauses.get(pauses.size() * 99 / 100) / 1e6, pauses.getLast() / 1e6,
-                histogram);
-    }
-
-    @Test
-    @Tag("extended")
-    void thousandChildrenMigrateAndNeverRunTwice() throws Exception {
-        try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
-            Duration interval = Duration.ofMillis(100);
-            start(hubs, 2, 1000, interval);
-            TestMember newcomer = join(hubs, interval);
-            await().until(() -> newcomer.workers.running().size() > 200);
-            hubs.awaitRunning(1000, TestApplications.LONG);
-            print("join, 1,000 children", this.witness.pauses());
-            assertThat(this.witness.violations()).isEmpty();
-        }
-    }
-
     @Tag("extended")
     @Test
     void countsHaveNoGapsThroughJoinLeaveAndRollingReplacement() throws Exception {
         int children = LongRun.size(300, 10_000);
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
-            Duration interval = Duration.ofSeconds(1);
+            Duration interval = Duration.ofMillis(LongRun.size(100, 1000));
             List<TestMember> members = start(hubs, 3, children, interval);
             TestMember fourth = join(hubs, interval);
-            await().until(() -> fourth.workers.running().size() > children / 8);
+            // This member joins while children are still moving to the previous one.
+            TestMember fifth = join(hubs, interval);
+            await().until(
+                    () -> Stream.of(fourth, fifth).allMatch((added) -> added.workers.running().size() > children / 12));
             hubs.awaitRunning(children, TestApplications.LONG);
             hubs.leave(fourth);
+            hubs.leave(fifth);
             hubs.awaitRunning(children, TestApplications.LONG);
             for (TestMember old : members) {
                 TestMember fresh = join(hubs, interval);
@@ -96,7 +73,7 @@ class HotSwapClusterTest {
             }
             long least = 3;
             await().until(() -> this.witness.childrenThatReached(least) == children);
-            print(children + " children, all members replaced", this.witness.pauses());
+            assertThat(this.witness.pauses()).isNotEmpty();
             assertThat(this.witness.violations()).isEmpty();
         }
     }
@@ -108,13 +85,16 @@ class HotSwapClusterTest {
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             Duration interval = Duration.ofMillis(200);
             List<TestMember> members = start(hubs, 3, children, interval);
-            long begin = System.nanoTime();
+
             CompletableFuture.allOf(members.get(1).template.drain(), members.get(2).template.drain())
                 .get(120, TimeUnit.SECONDS);
-            System.out.printf("two of three members with %d children drained in %d ms%n", children,
-                    Duration.ofNanos(System.nanoTime() - begin).toMillis());
+            TestMember drained = members.getLast();
+            assertThat(drained.workers.running()).isEmpty();
+            assertThat(drained.template.isAlive()).isFalse();
+            assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(() -> drained.template.stop("p0"));
+
             await().until(() -> members.getFirst().workers.running().size() == children);
-            print("two drained at once", this.witness.pauses());
+            assertThat(this.witness.pauses()).isNotEmpty();
             assertThat(this.witness.violations()).isEmpty();
         }
     }
@@ -125,12 +105,11 @@ class HotSwapClusterTest {
         try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
             List<TestMember> members = start(hubs, 2, children, Duration.ofSeconds(5));
             int leaving = members.getLast().workers.running().size();
-            long begin = System.nanoTime();
+
             hubs.leave(members.getLast());
-            System.out.printf("a member with %d children left in %d ms%n", leaving,
-                    Duration.ofNanos(System.nanoTime() - begin).toMillis());
+
             await().until(() -> members.getFirst().workers.running().size() == children);
-            print("leave with half of " + children + " children", this.witness.pauses());
+            assertThat(this.witness.pauses()).isNotEmpty();
             assertThat(leaving).isGreaterThan(children * 2 / 5);
             assertThat(this.witness.violations()).isEmpty();
         }

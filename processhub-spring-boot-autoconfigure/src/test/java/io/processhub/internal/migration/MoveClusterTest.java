@@ -7,7 +7,6 @@ import java.util.stream.IntStream;
 
 import io.processhub.ChildMoveException;
 import io.processhub.ChildSpec;
-import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
 import io.processhub.distribution.ConsistentHashing;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -106,24 +104,6 @@ class MoveClusterTest {
         assertThatThrownBy(() -> move(first, "t0", new MemberId("elsewhere")))
             .hasMessageContaining("member elsewhere is unknown or not accepting children")
             .hasMessageContaining(members.getLast().id().value());
-    }
-
-    @Test
-    void drainedMemberHandsOverAllChildrenWithStateAndAcceptsNoMore() throws Exception {
-        List<TestMember> members = three();
-        TestMember first = members.getFirst();
-        for (int i = 0; i < CHILDREN; i++) {
-            first.template.client(TallyApi.class, "t" + i).count();
-        }
-        TestMember drained = members.getLast();
-        drained.template.drain().get(40, TimeUnit.SECONDS);
-        assertThat(drained.workers.running()).isEmpty();
-        assertThat(drained.template.isAlive()).isFalse();
-        assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(() -> drained.template.stop("t0"));
-        await().until(() -> first.workers.running().size() + members.get(1).workers.running().size() == CHILDREN);
-        for (int i = 0; i < CHILDREN; i++) {
-            assertThat(first.template.client(TallyApi.class, "t" + i).value()).isEqualTo(1);
-        }
     }
 
 }

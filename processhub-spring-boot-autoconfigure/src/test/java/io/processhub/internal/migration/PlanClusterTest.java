@@ -47,7 +47,7 @@ class PlanClusterTest {
             TestMember newcomer = hubs.join(instance, new TestChildTypes());
             Map<ChildKey, MemberId> joined = awaitChange(hubs, start, join.moves().size());
             assertThat(names(moved(start, joined))).isEqualTo(names(join)).hasSizeGreaterThan(100);
-            assertThat(joined).containsValue(newcomer.id());
+            assertThat(moved(start, joined).values()).containsOnly(newcomer.id());
 
             Plan drain = first.template.plan(Change.leave(third.id()));
             hubs.leave(third);
@@ -62,24 +62,6 @@ class PlanClusterTest {
     }
 
     @Test
-    void aPlanCountsWhatEachMemberGetsAndLoses() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            TestMember second = hubs.join();
-            first.template.startAll(specs()).get(60, TimeUnit.SECONDS).orThrow();
-            hubs.awaitRunning(CHILDREN);
-            int before = first.workers.running().size();
-
-            Plan heavier = second.template.plan(Change.weight(second.id(), 3));
-            assertThat(heavier.children()).isEqualTo(CHILDREN);
-            assertThat(heavier.gains()).containsExactly(Map.entry(second.id(), heavier.moves().size()));
-            assertThat(heavier.losses()).containsExactly(Map.entry(first.id(), heavier.moves().size()));
-            assertThat(before - heavier.moves().size()).isBetween(100, 400);
-            assertThat(first.workers.running()).hasSize(before);
-        }
-    }
-
-    @Test
     void planPredictsMovesOfWeightChange() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
             TestMember first = hubs.join();
@@ -87,6 +69,11 @@ class PlanClusterTest {
             first.template.startAll(specs()).get(60, TimeUnit.SECONDS).orThrow();
             Map<ChildKey, MemberId> start = hubs.awaitRunning(CHILDREN);
             Plan heavier = first.template.plan(Change.weight(second.id(), 3));
+            assertThat(heavier.children()).isEqualTo(CHILDREN);
+            assertThat(heavier.gains()).containsExactly(Map.entry(second.id(), heavier.moves().size()));
+            assertThat(heavier.losses()).containsExactly(Map.entry(first.id(), heavier.moves().size()));
+            assertThat(first.workers.running().size() - heavier.moves().size()).isBetween(100, 400);
+            assertThat(hubs.running()).as("planning moves nothing").isEqualTo(start);
             second.template.changeWeight(3);
             Map<ChildKey, MemberId> after = awaitChange(hubs, start, heavier.moves().size());
             assertThat(moved(start, after)).isEqualTo(targets(heavier)).hasSizeGreaterThan(100);

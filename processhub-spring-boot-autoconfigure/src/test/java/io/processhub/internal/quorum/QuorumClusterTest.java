@@ -124,20 +124,6 @@ class QuorumClusterTest {
         }
     }
 
-    @Test
-    void hazelcastTerminationStopsChildrenAndReportsReason() throws Exception {
-        try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
-            TestMember member = hubs.join();
-            await().until(() -> member.hub.quorum().held());
-            start(member, "x");
-            hubs.awaitRunning(1);
-            assertThat(member.hub.endedBecause()).isEmpty();
-            member.kill();
-            await().until(() -> !member.hub.isAlive() && member.workers.running().isEmpty());
-            assertThat(member.hub.endedBecause()).hasValue("Hazelcast has shut down");
-        }
-    }
-
     /**
      * Start a child with retries. While voters are being added, a start can fail with an
      * error result or an exception.

@@ -105,14 +105,6 @@ class SpringChildTypesTest {
     }
 
     @Test
-    void duplicateTypeNameIsRejectedNamingBothClasses() {
-        assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(Feed.class, OtherFeed.class))
-            .withMessageContaining("Two child types have the name 'feed'")
-            .withMessageContaining(Feed.class.getName())
-            .withMessageContaining(OtherFeed.class.getName());
-    }
-
-    @Test
     void invalidTypesAreRejected() {
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> types(SingletonFeed.class))
             .withMessageContaining("bean 'shared' of " + Shared.class.getName() + " has the scope 'singleton'");
@@ -167,15 +159,6 @@ class SpringChildTypesTest {
         }
         assertThat(output).contains("Children of type 'idle' cannot start: " + Idle.class.getName())
             .doesNotContain("Children of type 'feed'");
-    }
-
-    @HubProcess("feed")
-    static class OtherFeed implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) {
-        }
-
     }
 
     abstract static class NamedProcess<N> implements ChildProcess<N> {

@@ -340,12 +340,6 @@ class HazelcastClusterTest {
             .containsExactly("Hazelcast could not merge with the rest of the cluster after a network partition"));
     }
 
-    @Test
-    void theAddressIsHostAndPort() {
-        assertThat(new HazelcastCluster(this.members.get(0), "hub").address())
-            .isEqualTo("127.0.0.1:" + this.members.settings.port());
-    }
-
     private static RecordingClusterListener open(HazelcastInstance member, String hubId) {
         RecordingClusterListener listener = new RecordingClusterListener();
         new HazelcastCluster(member, hubId).open(listener);

@@ -167,16 +167,8 @@ class DurableRegistryMapClusterTest {
             assertThat(rows.get(i))
                 .isEqualTo(new ChildRecord(before.spec(), before.epoch(), -1, List.of(), before.startId(), 0));
         }
-    }
-
-    @Test
-    void restoredChildIsNotStartedTwice() {
-        apply(creates(1));
-        restartAll();
-        ChildRecord row = apply(List.of(create(0, 9999))).getFirst();
-        assertThat(row).isNotNull();
-        assertThat(row.epoch()).isEqualTo(2048);
-        assertThat(row.claims()).isEmpty();
+        assertThat(apply(List.of(create(0, 9999)))).as("a restored child is not started twice")
+            .containsExactly(rows.getFirst());
     }
 
     @Test

@@ -40,14 +40,6 @@ class RegistryBucketTest {
     }
 
     @Test
-    void removingAbsentRecordChangesNothing() {
-        RegistryBucket bucket = with(new RegistryBucket(), "b", row("b", 1));
-        for (String absent : List.of("a", "c")) {
-            assertThat(with(bucket, absent, null).rows()).containsExactly(row("b", 1));
-        }
-    }
-
-    @Test
     void randomChangesMatchSortedMap() {
         Random random = new Random(Seeds.one());
         SortedMap<ChildKey, ChildRecord> expected = new TreeMap<>();

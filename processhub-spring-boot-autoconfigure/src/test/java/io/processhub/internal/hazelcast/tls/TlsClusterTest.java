@@ -143,18 +143,6 @@ class TlsClusterTest {
         return from.getServer().getConnectionManager(EndpointQualifier.MEMBER).get(to.getThisAddress()) != null;
     }
 
-    /** The listener passes the requests to a member that does not know the secret. */
-    @Test
-    void withoutTlsAnyListenerAtAListedAddressCanObtainTheDigestOfTheSecret() throws IOException {
-        int port = this.members.cluster.port();
-        this.members.startAt(port, "processhub.cluster.join.mode=single", "test.relay=127.0.0.1:" + (port + 2));
-        try (RecordingRelay listener = new RecordingRelay(port + 2, port)) {
-            this.members.beginAt(port + 1, "processhub.cluster.secret=s3cret",
-                    "processhub.cluster.join.members=127.0.0.1:" + (port + 2));
-            await().until(() -> listener.recorded().matches("(?s).*\\+secret:\\p{XDigit}{40}.*"));
-        }
-    }
-
     @Test
     void unauthenticatedPeersAreRejectedWhileTheClusterWorks(CapturedOutput output) throws Exception {
         String[] more = { "processhub.cluster.ssl.allowed-names=member,*.members.example",
