@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -35,10 +34,6 @@ import static org.awaitility.Awaitility.await;
 /** Tests the distribution strategies on real members. */
 class DistributionStrategiesClusterTest {
 
-    private static List<ChildSpec> idle(int from, int to) {
-        return IntStream.range(from, to).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList();
-    }
-
     private static Map<MemberId, Long> shares(Map<ChildKey, MemberId> running) {
         return running.values().stream().collect(Collectors.groupingBy((member) -> member, Collectors.counting()));
     }
@@ -46,10 +41,8 @@ class DistributionStrategiesClusterTest {
     @Test
     void boundedLoadLimitsEachShareAfterJoinAndCrash() throws Exception {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new BoundedLoad())) {
-            TestMember first = hubs.join();
-            hubs.join();
-            hubs.join();
-            first.template.startAll(idle(0, 1200)).get(30, TimeUnit.SECONDS).orThrow();
+            TestMember first = hubs.join(3);
+            first.startAll("c", "idle", 1200);
             awaitMaxShare(hubs, 440);
             hubs.join();
             awaitMaxShare(hubs, 330);
@@ -82,7 +75,7 @@ class DistributionStrategiesClusterTest {
                 .mapping(Map.of("c0", List.of(first.hub.localMember().name()), "c1", List.of(name)))
                 .tag("bound")
                 .metadata("tenant", "acme");
-            first.template.startAll(idle(0, 2), options).get(30, TimeUnit.SECONDS).orThrow();
+            first.template.startAll(TestHubs.specs("c", "idle", 2), options).get(30, TimeUnit.SECONDS).orThrow();
             assertThat(hubs.awaitRunning(2))
                 .isEqualTo(Map.of(ChildKey.of("c0"), first.id(), ChildKey.of("c1"), second.id()));
             assertThat(second.template.withTag("bound")).hasSize(2)
@@ -103,12 +96,12 @@ class DistributionStrategiesClusterTest {
     void guidedStartWithoutMappingIsRejected() throws Exception {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new Guided(false))) {
             TestMember member = hubs.join();
-            StartResult none = member.template.startAll(idle(0, 1)).get(30, TimeUnit.SECONDS);
+            StartResult none = member.template.startAll(TestHubs.specs("c", "idle", 1)).get(30, TimeUnit.SECONDS);
             assertThat(none.errors()).extracting(ChildError::message)
                 .containsExactly("child 'c0': the child is not mapped to any member;"
                         + " set member names with StartOptions.mapping or ChildSpec.boundTo");
             StartResult other = member.template
-                .startAll(idle(0, 2), StartOptions.defaults().mapping("c1", List.of("nowhere:1")))
+                .startAll(TestHubs.specs("c", "idle", 2), StartOptions.defaults().mapping("c1", List.of("nowhere:1")))
                 .get(30, TimeUnit.SECONDS);
             assertThat(other.started()).isEmpty();
             assertThat(other.errors()).extracting(ChildError::message)
@@ -127,11 +120,8 @@ class DistributionStrategiesClusterTest {
                 Replication.Signal.NONE);
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new LoadBalancer(), two, new Divergence(),
                 new PubSub(), new ColdSwap())) {
-            TestMember first = hubs.join();
-            hubs.join();
-            hubs.join();
-            hubs.join();
-            StartResult result = first.template.startAll(idle(0, 500)).get(30, TimeUnit.SECONDS).orThrow();
+            TestMember first = hubs.join(4);
+            StartResult result = first.startAll("c", "idle", 500);
             assertThat(result.started()).hasSize(500)
                 .allSatisfy((key,
                         claims) -> assertThat(claims).extracting(Claim::member).doesNotHaveDuplicates().hasSize(2));
@@ -142,11 +132,9 @@ class DistributionStrategiesClusterTest {
     void membersShareTheirLoadAndJoinMovesNothing() throws Exception {
         LoadSampling often = new LoadSampling(Duration.ofMillis(100), 30, 0.9);
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new LoadBalancer(often, false))) {
-            TestMember first = hubs.join();
-            hubs.join();
-            hubs.join();
+            TestMember first = hubs.join(3);
             await().until(() -> hubs.members().stream().allMatch((member) -> knowsLoads(member, 3)));
-            first.template.startAll(idle(0, 600)).get(30, TimeUnit.SECONDS).orThrow();
+            first.startAll("c", "idle", 600);
             Map<ChildKey, MemberId> before = hubs.awaitRunning(600);
             assertThat(shares(before).values()).hasSize(3).allSatisfy((share) -> assertThat(share).isGreaterThan(20));
             hubs.join();

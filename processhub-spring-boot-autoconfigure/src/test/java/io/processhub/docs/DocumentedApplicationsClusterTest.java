@@ -55,8 +55,7 @@ class DocumentedApplicationsClusterTest {
     @Test
     void quickStartSurvivorRunsAllFourChildren(@TempDir Path directory) throws IOException {
         String settings = settings(directory, "getting-started/quick-start.md", "application.yml");
-        ProcessHubTemplate hub = this.applications.start(FeedsApplication.class, settings)
-            .getBean(ProcessHubTemplate.class);
+        ProcessHubTemplate hub = this.applications.startHub(FeedsApplication.class, settings);
         ConfigurableApplicationContext other = this.applications.start(FeedsApplication.class, settings);
         await().until(() -> hub.members().size() == 2 && hub.children().size() == 4);
         other.getBean("processHubHazelcastInstance", HazelcastInstance.class).getLifecycleService().terminate();

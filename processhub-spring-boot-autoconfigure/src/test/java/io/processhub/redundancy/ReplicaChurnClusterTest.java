@@ -15,9 +15,7 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.support.LongRun;
-import io.processhub.support.ReplicaHubs;
 import io.processhub.support.Seeds;
-import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,7 +74,7 @@ class ReplicaChurnClusterTest {
         try (ReplicaHubs hubs = new ReplicaHubs(standby, tolerance)) {
             hubs.disableQuarantine();
             hubs.join(MOST);
-            await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
+            hubs.awaitVotes();
             hubs.start(children);
             churn(hubs, length);
             hubs.awaitOnOwners(children);

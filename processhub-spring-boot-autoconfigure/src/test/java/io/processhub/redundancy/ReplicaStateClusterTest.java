@@ -1,15 +1,10 @@
 package io.processhub.redundancy;
 
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
-import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MigrationStrategy;
 import io.processhub.migration.ColdSwap;
@@ -51,13 +46,13 @@ class ReplicaStateClusterTest {
         try (TestHubs hubs = new TestHubs(standby, new Divergence(), migration)) {
             start(hubs, checker, mode);
             TestMember leaving = hubs.members().getLast();
-            Map<ChildKey, Claim> orphaned = active(leaving);
+            Map<ChildKey, Claim> orphaned = leaving.activeClaims();
             orphaned.values().removeIf((claim) -> !claim.member().equals(leaving.id()));
             assertThat(orphaned).hasSizeGreaterThan(CHILDREN / 10);
             hubs.leave(leaving);
             awaitAllCountOn(checker);
             await().untilAsserted(() -> {
-                Map<ChildKey, Claim> now = active(hubs.members().getFirst());
+                Map<ChildKey, Claim> now = hubs.members().getFirst().activeClaims();
                 assertThat(orphaned).allSatisfy((key, claim) -> assertThat(now.get(key)).as("active replica of %s", key)
                     .satisfies((active) -> assertThat(active.epoch()).isGreaterThan(claim.epoch()))
                     .satisfies((active) -> assertThat(active.member()).isNotEqualTo(claim.member())));
@@ -77,12 +72,10 @@ class ReplicaStateClusterTest {
         for (int i = 0; i < 3; i++) {
             hubs.join("pulse", (workers) -> new Pulse(workers, checker, Duration.ofMillis(100), mode));
         }
-        List<ChildSpec> specs = IntStream.range(0, CHILDREN)
-            .mapToObj((i) -> ChildSpec.of("p" + i, "pulse", null))
-            .toList();
-        hubs.members().getFirst().template.startAll(specs).get(60, TimeUnit.SECONDS).orThrow();
+        hubs.members().getFirst().startAll("p", "pulse", CHILDREN);
         for (TestMember member : hubs.members()) {
-            await().until(() -> member.workers.running().size() == CHILDREN && active(member).size() == CHILDREN);
+            await()
+                .until(() -> member.workers.running().size() == CHILDREN && member.activeClaims().size() == CHILDREN);
         }
         awaitAllCountOn(checker);
     }
@@ -92,13 +85,6 @@ class ReplicaStateClusterTest {
         Map<ChildKey, Long> before = checker.counts();
         await().untilAsserted(() -> assertThat(checker.counts()).hasSize(CHILDREN)
             .allSatisfy((key, count) -> assertThat(count).isGreaterThan(before.getOrDefault(key, 0L) + 5)));
-    }
-
-    /** Return the active claims in the given member's view. */
-    private static Map<ChildKey, Claim> active(TestMember member) {
-        Map<ChildKey, Claim> active = new HashMap<>();
-        member.template.children().forEach((row) -> row.active().ifPresent((claim) -> active.put(row.key(), claim)));
-        return active;
     }
 
 }

@@ -12,7 +12,6 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.support.LongRun;
-import io.processhub.support.ReplicaHubs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,15 +1,13 @@
 package io.processhub.redundancy;
 
 import io.processhub.RedundancyStrategy;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.coordination.HubSettings;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
@@ -17,10 +15,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class ReplicationContextClusterTest {
 
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
-        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"))
-        .withPropertyValues("processhub.redundancy.strategy=replication");
+    private final ApplicationContextRunner runner = TestApplications
+        .runner("processhub.redundancy.strategy=replication");
 
     @Test
     void twoReplicasAreActiveUnlessSetOtherwise() {

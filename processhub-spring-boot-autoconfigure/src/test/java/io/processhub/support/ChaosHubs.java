@@ -33,6 +33,8 @@ public final class ChaosHubs extends TestHubs {
         super(redundancy, tolerance);
         arbitratedBy(H2Databases.arbiters("test"));
         disableQuarantine();
+        // Pauses must be able to outlast the lease.
+        withShortLease();
     }
 
     public CounterChecker counts() {

@@ -5,30 +5,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
+import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
+import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.test.ConcurrentStartup;
 import io.processhub.test.ClusterTestKit;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -159,11 +168,59 @@ public final class TestApplications implements AutoCloseable {
 
     }
 
+    /**
+     * Return a runner for a member that joins no cluster. It has the product's default
+     * lease.
+     */
+    public static ApplicationContextRunner runner(String... properties) {
+        return new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
+            .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"))
+            .withPropertyValues(properties);
+    }
+
+    /**
+     * Return a Hazelcast configuration as an application writes it, without the hub's
+     * settings.
+     */
+    public static Config applicationConfig(Environment environment) {
+        HazelcastSettings settings = hazelcastSettings(environment);
+        Config config = new Config().setClusterName(settings.clusterName())
+            .setProperty("hazelcast.phone.home.enabled", "false")
+            .setProperty("hazelcast.socket.bind.any", "false");
+        config.getNetworkConfig().setPort(settings.port()).getInterfaces().setEnabled(true).addInterface("127.0.0.1");
+        config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
+        return config;
+    }
+
+    /**
+     * Return the default settings with the name and the ports of an application's
+     * cluster.
+     */
+    public static HazelcastSettings hazelcastSettings(Environment environment) {
+        return HazelcastSettings.DEFAULT.withClusterName(environment.getRequiredProperty("processhub.cluster.name"))
+            .withPorts(environment.getRequiredProperty("processhub.cluster.port", Integer.class), FixedPlacement.PORTS);
+    }
+
+    /** Wait for a result, at most for {@link #LONG}. */
+    public static <T> T get(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().copy().orTimeout(LONG.toSeconds(), TimeUnit.SECONDS).join();
+    }
+
     /** Return the health of an application's first hub. */
     public static Health health(ApplicationContext context) {
         CompositeHealthContributor hubs = context.getBean("processHubHealthContributor",
                 CompositeHealthContributor.class);
         return Objects.requireNonNull(((HealthIndicator) hubs.iterator().next().contributor()).health());
+    }
+
+    /**
+     * An application without beans of its own. A test passes its child types as further
+     * sources.
+     */
+    @PlainApplication
+    public static class Plain {
+
     }
 
     /** Start an application that the caller must close. */

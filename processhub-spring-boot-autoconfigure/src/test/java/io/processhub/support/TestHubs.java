@@ -9,12 +9,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildKey;
-import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
 import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -24,6 +25,8 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.RedundancyStrategy;
 import io.processhub.RestartPolicy;
+import io.processhub.StartOptions;
+import io.processhub.StartResult;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.coordination.HubSettings;
 import io.processhub.coordination.LeaseSettings;
@@ -118,12 +121,8 @@ public class TestHubs implements AutoCloseable {
     public TestHubs(RestartPolicy restart, DistributionStrategy distribution, RedundancyStrategy redundancy,
             PartitionToleranceStrategy partitionTolerance, SynchronizationStrategy synchronization,
             MigrationStrategy migration) {
-        this(new HubSettings("test", distribution, redundancy, migration, synchronization, partitionTolerance,
-                new LeaseSettings(TestCluster.LEASE, false), restart));
-    }
-
-    public TestHubs(HubSettings settings) {
-        this.settings = settings;
+        this.settings = new HubSettings("test", distribution, redundancy, migration, synchronization,
+                partitionTolerance, new LeaseSettings(TestCluster.LEASE, false), restart);
     }
 
     /** Share the cluster with any JVM that uses the same first port. */
@@ -137,6 +136,23 @@ public class TestHubs implements AutoCloseable {
      */
     public final void disableQuarantine() {
         this.settings = this.settings.withCrashWindow(Duration.ZERO);
+    }
+
+    /**
+     * Use the product's default lease of one second, for a test that concerns leases or
+     * waits for them.
+     */
+    public final TestHubs withShortLease() {
+        return withLease(LeaseSettings.DEFAULT);
+    }
+
+    /** Set the lease of members that join from now on. */
+    public final TestHubs withLease(LeaseSettings lease) {
+        HubSettings old = this.settings;
+        this.settings = new HubSettings(old.hubId(), old.distribution(), old.redundancy(), old.migration(),
+                old.synchronization(), old.partitionTolerance(), lease, old.restart())
+            .withCrashWindow(old.crashWindow());
+        return this;
     }
 
     /** Set the state configuration of members that join from now on. */
@@ -226,6 +242,38 @@ public class TestHubs implements AutoCloseable {
             return this.hub.localMember().id();
         }
 
+        /** Start one child, and fail unless it has started. */
+        public void start(String id, String type) {
+            startAll(List.of(ChildSpec.of(id, type, null)));
+        }
+
+        /** Start the children that {@link TestHubs#specs} returns. */
+        public StartResult startAll(String prefix, String type, int count) {
+            return startAll(specs(prefix, type, count));
+        }
+
+        public StartResult startAll(List<ChildSpec> specs) {
+            return TestApplications
+                .get(this.template.startAll(specs, StartOptions.defaults().timeout(TestApplications.LONG)))
+                .orThrow();
+        }
+
+        /** Return the active claims in this member's view. */
+        public Map<ChildKey, Claim> activeClaims() {
+            Map<ChildKey, Claim> claims = new HashMap<>();
+            this.template.children().forEach((row) -> row.active().ifPresent((claim) -> claims.put(row.key(), claim)));
+            return claims;
+        }
+
+        public <E extends ProcessHubEvent> List<E> events(Class<E> type) {
+            return this.events.stream().filter(type::isInstance).map(type::cast).toList();
+        }
+
+        /** Return a client for the {@link Tally} with the ID {@code t<number>}. */
+        public TallyApi tally(int number) {
+            return this.template.client(TallyApi.class, "t" + number);
+        }
+
         /** Terminate the member without notice, as a crash would. */
         public void kill() {
             this.instance.getLifecycleService().terminate();
@@ -244,6 +292,25 @@ public class TestHubs implements AutoCloseable {
 
     public TestMember join() throws InterruptedException {
         return join(TestChildTypes::new);
+    }
+
+    /** Return children without arguments whose IDs are the prefix and a number from 0. */
+    public static List<ChildSpec> specs(String prefix, String type, int count) {
+        return IntStream.range(0, count).mapToObj((i) -> ChildSpec.of(prefix + i, type, null)).toList();
+    }
+
+    /** Add several members and return the first of them. */
+    public TestMember join(int count) throws InterruptedException {
+        TestMember first = join();
+        for (int i = 1; i < count; i++) {
+            join();
+        }
+        return first;
+    }
+
+    /** Add a member that can run {@link Tally} beans of the type {@code tally}. */
+    public TestMember join(Tally.Behavior behavior) throws InterruptedException {
+        return join("tally", (workers) -> new Tally(workers, behavior));
     }
 
     /** Add a member that can run beans of the given type. */
@@ -295,9 +362,24 @@ public class TestHubs implements AutoCloseable {
      * Return whether every hub receives the votes of all members. Until then, quorum can
      * be lost briefly when a new voter has been added but has not voted yet.
      */
-    public static boolean haveAllVotes(Stream<LocalHub> hubs) {
-        List<LocalHub> all = hubs.toList();
-        return all.stream().allMatch((hub) -> hub.quorum().held() && hub.quorum().visible() == all.size());
+    public boolean haveAllVotes() {
+        return this.members.stream()
+            .map((member) -> member.hub.quorum())
+            .allMatch((quorum) -> quorum.held() && quorum.visible() == this.members.size());
+    }
+
+    public void awaitVotes() {
+        await().until(this::haveAllVotes);
+    }
+
+    /** Return the events of the given type on all members. */
+    public <E extends ProcessHubEvent> List<E> events(Class<E> type) {
+        return this.members.stream().flatMap((member) -> member.events(type).stream()).toList();
+    }
+
+    /** Return how many beans all members have created. */
+    public int built() {
+        return this.members.stream().mapToInt((member) -> member.workers.built()).sum();
     }
 
     /** Wait until the maps' backups are complete, so that a kill loses no data. */
@@ -311,7 +393,7 @@ public class TestHubs implements AutoCloseable {
     }
 
     public void leave(TestMember member) throws InterruptedException {
-        leave(member, Duration.ofSeconds(30));
+        leave(member, TestApplications.LONG);
     }
 
     /** Make a member leave, even if children remain on it after the timeout. */
@@ -340,13 +422,10 @@ public class TestHubs implements AutoCloseable {
 
     /** Wait until the given number of children run and every view shows where. */
     public Map<ChildKey, MemberId> awaitRunning(int count) {
-        return awaitRunning(count, Duration.ofSeconds(30));
-    }
 
-    public Map<ChildKey, MemberId> awaitRunning(int count, Duration atMost) {
         // Return the verified snapshot, because another migration may already have begun.
         AtomicReference<Map<ChildKey, MemberId>> found = new AtomicReference<>(Map.of());
-        await().atMost(atMost).pollInterval(Duration.ofMillis(20)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             Map<ChildKey, MemberId> running = running();
             assertThat(running).hasSize(count);
             for (TestMember member : this.members) {
@@ -359,9 +438,7 @@ public class TestHubs implements AutoCloseable {
 
     public static Map<ChildKey, MemberId> claims(TestMember member) {
         Map<ChildKey, MemberId> claims = new HashMap<>();
-        for (ChildRecord row : member.template.children()) {
-            row.active().ifPresent((claim) -> claims.put(row.key(), claim.member()));
-        }
+        member.activeClaims().forEach((key, claim) -> claims.put(key, claim.member()));
         return claims;
     }
 
@@ -370,7 +447,8 @@ public class TestHubs implements AutoCloseable {
     public void close() {
         this.members.parallelStream().forEach(TestMember::kill);
         this.nodes.close();
-        this.members.forEach((member) -> member.stopHub(Duration.ofMillis(1)));
+        // Do not wait, because a hub tries for seconds to write its last checkpoints.
+        this.members.forEach((member) -> Thread.startVirtualThread(() -> member.stopHub(Duration.ofMillis(1))));
     }
 
 }

@@ -90,12 +90,7 @@ public class TwoHubsApplication {
 
     /** A child type of the {@code prices} hub only. */
     @HubProcess(value = "session", hub = "prices")
-    public static class Feed implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) throws InterruptedException {
-            child.sleep(Duration.ofDays(1));
-        }
+    public static class Feed extends SleepingChild {
 
     }
 

@@ -9,25 +9,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import com.hazelcast.config.Config;
-import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.FirewallingNodeContext;
-import com.hazelcast.instance.impl.HazelcastInstanceFactory;
-import com.hazelcast.test.SplitBrainTestSupport;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
+import io.processhub.ChildSpec;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
+import io.processhub.test.ClusterTestKit;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -36,10 +31,7 @@ import org.springframework.boot.actuate.audit.AuditEvent;
 import org.springframework.boot.actuate.audit.listener.AbstractAuditListener;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.env.Environment;
 
 /**
  * An application that runs a hub and exposes Actuator on a random port, with methods to
@@ -51,15 +43,13 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
 
     private static final JsonMapper JSON = new JsonMapper();
 
+    private static final List<String> DEFAULTS = List.of("spring.main.web-application-type=servlet", "server.port=0",
+            "management.endpoints.web.exposure.include=*", "management.endpoint.health.show-details=always",
+            "processhub.restart.max-restarts=1", "processhub.restart.within=10m",
+            "processhub.restart.backoff.initial=1ms");
+
     public static WebMember start(TestApplications cluster, String... properties) {
         return start(List.of(Application.class), cluster, properties);
-    }
-
-    /**
-     * Start a member whose connections to other members can be blocked with {@link #cut}.
-     */
-    public static WebMember startCuttable(TestApplications cluster, String... properties) {
-        return start(List.of(Application.class, Cuttable.class), cluster, properties);
     }
 
     /** Start a member with an additional configuration class. */
@@ -68,11 +58,15 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
     }
 
     private static WebMember start(List<Class<?>> sources, TestApplications cluster, String... properties) {
-        List<String> defaults = List.of("spring.main.web-application-type=servlet", "server.port=0",
-                "management.endpoints.web.exposure.include=*", "management.endpoint.health.show-details=always",
-                "processhub.restart.max-restarts=1", "processhub.restart.within=10m",
-                "processhub.restart.backoff.initial=1ms");
-        ConfigurableApplicationContext context = cluster.start(sources, TestCluster.merge(defaults, properties));
+        return of(cluster.start(sources, TestCluster.merge(DEFAULTS, properties)));
+    }
+
+    /** Return a kit of such applications, for a test that needs a partition. */
+    public static ClusterTestKit kit(String... properties) {
+        return TestApplications.kit(Application.class).properties(TestCluster.merge(DEFAULTS, properties));
+    }
+
+    public static WebMember of(ConfigurableApplicationContext context) {
         return new WebMember(context,
                 "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port") + "/actuator");
     }
@@ -126,19 +120,6 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
         return this.context.getBean(ProcessHubTemplate.class);
     }
 
-    public HazelcastInstance hazelcast() {
-        return this.context.getBean(Cuttable.MEMBER, HazelcastInstance.class);
-    }
-
-    /** Block communication with another member, including new connections. */
-    public void cut(WebMember other) {
-        SplitBrainTestSupport.blockCommunicationBetween(hazelcast(), other.hazelcast());
-    }
-
-    public void reconnect(WebMember other) {
-        SplitBrainTestSupport.unblockCommunicationBetween(hazelcast(), other.hazelcast());
-    }
-
     public String id() {
         return hub().localMember().id().value();
     }
@@ -157,30 +138,6 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
     @EnableAutoConfiguration
     @Import({ Idle.class, Stateful.class, AlwaysFailing.class, Stubborn.class, AuditRecorder.class })
     static class Application {
-
-    }
-
-    /**
-     * Provides a Hazelcast member with the hub's default configuration and a test
-     * firewall on its TCP connections.
-     */
-    @Configuration(proxyBeanMethods = false)
-    static class Cuttable {
-
-        static final String MEMBER = "cuttableMember";
-
-        @Bean
-        Config hazelcastConfig(Environment environment) {
-            return HazelcastConfigs.of(HazelcastSettings.DEFAULT
-                .withClusterName(environment.getRequiredProperty("processhub.cluster.name"))
-                .withPorts(environment.getRequiredProperty("processhub.cluster.port", Integer.class), 10));
-        }
-
-        @Bean(name = MEMBER, destroyMethod = "shutdown")
-        HazelcastInstance cuttableMember(Config config) {
-            return HazelcastInstanceFactory.newHazelcastInstance(config, UUID.randomUUID().toString(),
-                    new FirewallingNodeContext());
-        }
 
     }
 
@@ -212,6 +169,13 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
     /** Sleeps until it is stopped. */
     @HubProcess("idle")
     public static class Idle implements ChildProcess<Idle.Args> {
+
+        /** Return children whose IDs are the prefix and a number from 0. */
+        public static List<ChildSpec> specs(String prefix, int count) {
+            return IntStream.range(0, count)
+                .mapToObj((i) -> ChildSpec.of(prefix + i, "idle", new Args("t", 1)))
+                .toList();
+        }
 
         public record Args(String token, int count) {
 

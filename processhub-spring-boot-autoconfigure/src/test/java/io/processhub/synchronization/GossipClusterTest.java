@@ -4,12 +4,8 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
-import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestHubs;
@@ -17,6 +13,7 @@ import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -29,22 +26,11 @@ class GossipClusterTest {
 
     private static final int CHILDREN = LongRun.size(200, 1000);
 
-    private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(60, TimeUnit.SECONDS);
-    }
-
-    private static List<ChildSpec> idle(int count) {
-        return IntStream.range(0, count).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList();
-    }
-
     @Test
     void sixMembersFindEachOthersChildrenUntilTheyAreStopped() throws Exception {
         try (TestHubs hubs = new TestHubs(GOSSIP)) {
-            TestMember first = hubs.join();
-            for (int i = 1; i < 6; i++) {
-                hubs.join();
-            }
-            get(first.template.startAll(idle(CHILDREN))).orThrow();
+            TestMember first = hubs.join(6);
+            first.startAll("c", "idle", CHILDREN);
             Map<ChildKey, MemberId> running = hubs.awaitRunning(CHILDREN);
             assertThat(new HashSet<>(running.values())).hasSize(6);
             List<String> ids = running.keySet().stream().map(ChildKey::value).toList();
@@ -58,9 +44,8 @@ class GossipClusterTest {
     void viewsConvergeAfterJoinCrashAndDrain() throws Exception {
         try (TestHubs hubs = new TestHubs(GOSSIP)) {
             TestMember first = hubs.join();
-            TestMember second = hubs.join();
-            hubs.join();
-            get(first.template.startAll(idle(CHILDREN))).orThrow();
+            TestMember second = hubs.join(2);
+            first.startAll("c", "idle", CHILDREN);
             hubs.awaitRunning(CHILDREN);
             TestMember newcomer = hubs.join();
             hubs.awaitRunning(CHILDREN);

@@ -3,7 +3,6 @@ package io.processhub.test;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
@@ -13,16 +12,15 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.store.jdbc.Notes;
 import io.processhub.internal.store.jdbc.Notes.NoteApi;
 import io.processhub.support.SleepingChild;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
@@ -48,6 +46,7 @@ class SharedDatabaseClusterTest {
     @TempDir
     private static Path directory;
 
+    @AutoClose
     private static ConfigurableApplicationContext live;
 
     private static Map<String, String> settings() {
@@ -62,19 +61,10 @@ class SharedDatabaseClusterTest {
 
     @BeforeAll
     static void startApplication() {
-        live = new SpringApplicationBuilder(Application.class).web(WebApplicationType.NONE)
-            .run(Stream
-                .concat(Stream.of(new TestCluster().properties(properties())),
-                        Stream.of("processhub.durability.store=jdbc"))
-                .map((property) -> "--" + property)
-                .toArray(String[]::new));
+        live = new TestApplications().start(Application.class,
+                TestCluster.merge(List.of(properties()), "processhub.durability.store=jdbc"));
         live.getBean(ProcessHubTemplate.class).start(ChildSpec.of("live", SleepingChild.class)).join().orThrow();
         live.getBean(ProcessHubTemplate.class).entity(NoteApi.class, "live").save("of the application");
-    }
-
-    @AfterAll
-    static void stopApplication() {
-        live.close();
     }
 
     private static List<List<Map<String, Object>>> rows() {
@@ -107,10 +97,7 @@ class SharedDatabaseClusterTest {
     @Test
     void aClusterTestKitHasItsOwnArbiterRow() {
         List<?> before = rows();
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
-            .properties(properties())
-            .properties("spring.main.web-application-type=none")
-            .start(2)) {
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class).properties(properties()).start(2)) {
             cluster.leave(cluster.members().getFirst());
             cluster.hub().start(ChildSpec.of("a", SleepingChild.class)).join().orThrow();
             cluster.awaitRunning("a");

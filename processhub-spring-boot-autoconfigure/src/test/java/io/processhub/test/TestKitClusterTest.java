@@ -12,6 +12,7 @@ import com.hazelcast.core.Hazelcast;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.support.SleepingChild;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -32,10 +33,7 @@ import static org.awaitility.Awaitility.await;
 class TestKitClusterTest {
 
     private static ClusterTestKit cluster(int members, String... properties) {
-        return ClusterTestKit.of(LiveApplication.class)
-            .properties("spring.main.web-application-type=none")
-            .properties(properties)
-            .start(members);
+        return TestApplications.kit(LiveApplication.class).properties(properties).start(members);
     }
 
     private static Map<String, TestMember> start(ClusterTestKit cluster, int children) {
@@ -115,9 +113,7 @@ class TestKitClusterTest {
     void failedMemberStartLeaksNoInstance() {
         int before = Hazelcast.getAllHazelcastInstances().size();
         assertThatExceptionOfType(BeanCreationException.class)
-            .isThrownBy(() -> ClusterTestKit.of(LiveApplication.class, OnlyOnce.class)
-                .properties("spring.main.web-application-type=none")
-                .start(2))
+            .isThrownBy(() -> TestApplications.kit(LiveApplication.class, OnlyOnce.class).start(2))
             .withMessageContaining("only once");
         assertThatExceptionOfType(NoSuchBeanDefinitionException.class)
             .isThrownBy(() -> cluster(1, "processhub.enabled=false"));
@@ -128,8 +124,7 @@ class TestKitClusterTest {
     void applicationHazelcastInstanceIsRejectedAndShutDown() {
         int before = Hazelcast.getAllHazelcastInstances().size();
         assertThatIllegalStateException()
-            .isThrownBy(() -> ClusterTestKit.of(LiveApplication.class, IsolationByDefaultJvmTest.OwnHazelcast.class)
-                .properties("spring.main.web-application-type=none")
+            .isThrownBy(() -> TestApplications.kit(LiveApplication.class, IsolationByDefaultJvmTest.OwnHazelcast.class)
                 .start(1))
             .withMessageStartingWith("The application provides its own Hazelcast instance");
         assertThat(Hazelcast.getAllHazelcastInstances()).hasSize(before);

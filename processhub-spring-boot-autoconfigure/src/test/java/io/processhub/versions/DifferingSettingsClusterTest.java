@@ -2,7 +2,6 @@ package io.processhub.versions;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -16,15 +15,13 @@ import io.processhub.MemberId;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.health.contributor.CompositeHealthContributor;
-import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -43,12 +40,8 @@ class DifferingSettingsClusterTest {
 
     private static final int CHILDREN = 100;
 
+    @AutoClose
     private final TestApplications members = new TestApplications();
-
-    @AfterEach
-    void stop() {
-        this.members.close();
-    }
 
     @Test
     void differingRingSettingsAreReportedAndDoNotCauseFlapping(CapturedOutput output) {
@@ -65,11 +58,11 @@ class DifferingSettingsClusterTest {
             .startsWith(name + " is 64 here and 256 on ");
         assertThat(output).containsOnlyOnce(name + " is 256 here and 64 on ")
             .containsOnlyOnce(name + " is 64 here and 256 on ");
-        assertThat(healthDetails(other)).containsEntry("differingSettings",
+        assertThat(TestApplications.health(other).getDetails()).containsEntry("differingSettings",
                 other.getBean(Hub.class).differingSettings());
         eldest.close();
         await().untilAsserted(() -> assertThat(other.getBean(Hub.class).differingSettings()).isEmpty());
-        assertThat(healthDetails(other)).doesNotContainKey("differingSettings");
+        assertThat(TestApplications.health(other).getDetails()).doesNotContainKey("differingSettings");
     }
 
     @Test
@@ -82,13 +75,6 @@ class DifferingSettingsClusterTest {
         assertOwnersAgree(eldest, third, 1);
         eldest.close();
         assertOwnersAgree(second, third, 2);
-    }
-
-    private static Map<String, Object> healthDetails(ConfigurableApplicationContext member) {
-        HealthIndicator hub = (HealthIndicator) Objects
-            .requireNonNull(member.getBean("processHubHealthContributor", CompositeHealthContributor.class)
-                .getContributor("default"));
-        return Objects.requireNonNull(hub.health()).getDetails();
     }
 
     private ConfigurableApplicationContext start(String... properties) {

@@ -30,8 +30,8 @@ class HeterogeneousMembersClusterTest {
 
     @Test
     void callerOnlyMemberGetsNoChildrenAndDoesNotBlockSourcePolling() {
-        this.members.start(Caller.class);
-        ProcessHubTemplate worker = this.members.start(Worker.class).getBean(ProcessHubTemplate.class);
+        this.members.start(TestApplications.Plain.class);
+        ProcessHubTemplate worker = this.members.startHub(Worker.class);
         await().untilAsserted(() -> assertThat(worker.children(Scope.LOCAL)).hasSize(CHILDREN)
             .allMatch((row) -> row.active().filter((claim) -> claim.error() == null).isPresent()));
     }
@@ -40,8 +40,7 @@ class HeterogeneousMembersClusterTest {
     void configuredChildCanChangeType() {
         String id = "processhub.children[0].id=listed";
         String type = "processhub.children[0].type=";
-        ProcessHubTemplate first = this.members.start(Worker.class, id, type + "reader")
-            .getBean(ProcessHubTemplate.class);
+        ProcessHubTemplate first = this.members.startHub(Worker.class, id, type + "reader");
         await().until(() -> first.find("listed").isPresent());
         this.members.start(Worker.class, id, type + "writer");
         await().until(() -> first.find("listed").filter((row) -> row.spec().type().equals("writer")).isPresent());
@@ -49,11 +48,6 @@ class HeterogeneousMembersClusterTest {
 
     private static void idle(ChildContext<Void> child) throws InterruptedException {
         child.sleep(Duration.ofDays(1));
-    }
-
-    @PlainApplication
-    static class Caller {
-
     }
 
     @PlainApplication

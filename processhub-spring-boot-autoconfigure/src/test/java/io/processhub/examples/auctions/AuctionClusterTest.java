@@ -9,6 +9,7 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.examples.auctions.AuctionApi.BidRejected;
 import io.processhub.examples.auctions.AuctionApi.Status;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.Test;
@@ -30,10 +31,7 @@ class AuctionClusterTest {
     void acceptsOnlyHigherBidsAndClosesAtTheDeadline() {
         TestClock clock = new TestClock();
         Instant deadline = clock.instant().plus(Duration.ofHours(1));
-        try (ClusterTestKit cluster = ClusterTestKit.of(AuctionHouse.class)
-            .properties("spring.main.web-application-type=none")
-            .clock(clock)
-            .start(2)) {
+        try (ClusterTestKit cluster = TestApplications.kit(AuctionHouse.class).clock(clock).start(2)) {
             ProcessHubTemplate hub = cluster.hub();
             hub.entity(AuctionApi.class, "lot-7").open(deadline);
             hub.entity(AuctionApi.class, "lot-7", CallOptions.idempotent("request-1")).bid("ada", 500);

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,7 @@ class PartnerClusterTest {
     @Test
     void aJobCompletesOrIsCanceledAndATimerRecurs() {
         TestClock clock = new TestClock();
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
             .clock(clock)
             .properties("processhub.durability.store=jdbc", "processhub.messages.receivers.account.max-concurrent=1")
             .start(1)) {

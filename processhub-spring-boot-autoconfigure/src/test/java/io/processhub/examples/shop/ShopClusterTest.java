@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StoredEntities;
+import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.SentMessage;
 import io.processhub.test.TestClock;
@@ -32,7 +33,7 @@ class ShopClusterTest {
     @Test
     void browserFollowsARefundAndFailuresAreProblemDetails() throws Exception {
         TestClock clock = new TestClock();
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
             .clock(clock)
             .properties("spring.main.web-application-type=servlet", "server.port=0", "server.shutdown=immediate",
                     "processhub.durability.store=jdbc", "processhub.calls.problem-details=true")
@@ -70,7 +71,7 @@ class ShopClusterTest {
     @Test
     @Tag("extended")
     void withoutADatabaseSendFailsTheCallAndNamesTheSetting() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class).start(1)) {
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class).start(1)) {
             assertThatThrownBy(() -> cluster.hub().entity(OrderApi.class, "1").place("ada", 1))
                 .hasMessageContaining("processhub.durability.store");
             assertThat(cluster.hub().entities(OrderApi.class, OrderApi.Details.class).find("1")).isEmpty();

@@ -19,6 +19,7 @@ import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.RegistryStore;
 import io.processhub.runtime.StoredState;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.AfterEach;
@@ -55,9 +56,8 @@ class CustomStoreClusterTest {
     @Test
     @SuppressWarnings("try") // Closing the cluster kills all its members.
     void childrenAndEntitiesSurviveARestartOfAllMembers() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(Application.class, Stores.class)
-            .properties("spring.main.web-application-type=none", CUSTOM, SETTLE, "processhub.children[0].id=configured",
-                    "processhub.children[0].type=note")
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class, Stores.class)
+            .properties(CUSTOM, SETTLE, "processhub.children[0].id=configured", "processhub.children[0].type=note")
             .start(2)) {
             assertThat(cluster.members().getFirst().context().getBeanNamesForType(DataSource.class)).isEmpty();
             cluster.hub().start(ChildSpec.of("a", "note", null).tag("red")).join().orThrow();

@@ -1,24 +1,24 @@
 package io.processhub.examples.tenants;
 
-import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-import com.zaxxer.hikari.HikariDataSource;
+import javax.sql.DataSource;
+
 import io.processhub.ChildSource;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.LongRun;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -53,9 +53,8 @@ class TenantsTest {
             table.sql("insert into tenant select 'tenant-' || n, 'small' from generate_series(1, ?) n")
                 .param(TENANTS)
                 .update();
-            try (ClusterTestKit cluster = ClusterTestKit.of(Application.class)
-                .properties("spring.main.web-application-type=none", "tenants.database=" + postgres.url(),
-                        "processhub.sources.interval=2s")
+            try (ClusterTestKit cluster = TestApplications.kit(Application.class)
+                .properties("test.database=" + postgres.url(), "processhub.sources.interval=2s")
                 .start(2)) {
                 awaitTable(table);
                 changeTableAndMembers(cluster, table);
@@ -112,19 +111,17 @@ class TenantsTest {
 
     @Test
     void springDataReadsTheTableAsWell() {
-        try (ClusterTestKit cluster = ClusterTestKit.of(StoredApplication.class)
-            .properties("spring.main.web-application-type=none")
-            .start(1)) {
-            await().atMost(Duration.ofSeconds(30)).until(() -> "large".equals(TenantFeed.RUNNING.get("acme")));
+        try (ClusterTestKit cluster = TestApplications.kit(StoredApplication.class).start(1)) {
+            await().until(() -> "large".equals(TenantFeed.RUNNING.get("acme")));
             cluster.hub().stop("acme").join().orThrow();
             cluster.hub().refresh();
             // The child restarts because its row is still in the table.
-            await().atMost(Duration.ofSeconds(10)).until(() -> TenantFeed.RUNNING.containsKey("acme"));
+            await().until(() -> TenantFeed.RUNNING.containsKey("acme"));
         }
     }
 
     private static void awaitDoubt(Predicate<ProcessHubEvent.SourceDoubted> condition) {
-        await().atMost(Duration.ofSeconds(30)).until(() -> DOUBTS.stream().anyMatch(condition));
+        await().until(() -> DOUBTS.stream().anyMatch(condition));
     }
 
     private static void awaitTable(JdbcClient table) {
@@ -132,23 +129,15 @@ class TenantsTest {
             .query(JdbcTenants.Tenant.class)
             .stream()
             .collect(Collectors.toMap(JdbcTenants.Tenant::id, JdbcTenants.Tenant::plan));
-        await().atMost(Duration.ofSeconds(60)).until(() -> TenantFeed.RUNNING.equals(expected));
+        await().until(() -> TenantFeed.RUNNING.equals(expected));
     }
 
     @PlainApplication
-    @Import({ TenantFeed.class, JdbcTenants.class })
+    @Import({ TenantFeed.class, JdbcTenants.class, TestApplications.Database.class })
     static class Application {
 
         @Bean
-        HikariDataSource database(@Value("${tenants.database}") String url) {
-            HikariDataSource database = new HikariDataSource();
-            database.setJdbcUrl(url);
-            database.setMinimumIdle(0);
-            return database;
-        }
-
-        @Bean
-        JdbcClient jdbcClient(HikariDataSource database) {
+        JdbcClient jdbcClient(DataSource database) {
             return JdbcClient.create(database);
         }
 

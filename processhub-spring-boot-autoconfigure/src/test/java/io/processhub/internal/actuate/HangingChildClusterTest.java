@@ -21,12 +21,10 @@ import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthIndicator;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.support.TestApplications;
-import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,7 +34,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -56,12 +53,9 @@ class HangingChildClusterTest {
 
     private final SilentServer server = new SilentServer();
 
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
+    private final ApplicationContextRunner runner = TestApplications.runner("processhub.calls.blocked-after=500ms")
         .withUserConfiguration(Client.class, ConcurrentClient.class)
-        .withBean(SilentServer.class, () -> this.server)
-        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single",
-                "processhub.calls.blocked-after=500ms"));
+        .withBean(SilentServer.class, () -> this.server);
 
     HangingChildClusterTest() throws IOException {
     }

@@ -6,7 +6,6 @@ import java.util.List;
 
 import io.processhub.ChildSpec;
 import io.processhub.Scope;
-import io.processhub.support.ActuatorCluster;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.Test;
@@ -15,10 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.support.ActuatorCluster.CHILDREN;
-import static io.processhub.support.ActuatorCluster.HUB;
-import static io.processhub.support.ActuatorCluster.encoded;
-import static io.processhub.support.ActuatorCluster.ids;
+import static io.processhub.internal.actuate.ActuatorCluster.CHILDREN;
+import static io.processhub.internal.actuate.ActuatorCluster.HUB;
+import static io.processhub.internal.actuate.ActuatorCluster.encoded;
+import static io.processhub.internal.actuate.ActuatorCluster.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
@@ -184,14 +183,8 @@ class HubEndpointClusterTest {
 
     @Test
     void healthListsParkedAndStuckChildren() {
-        WebMember holder = CLUSTER.members()
-            .stream()
-            .filter((member) -> member.hub()
-                .children(Scope.LOCAL)
-                .stream()
-                .anyMatch((row) -> row.key().value().equals("parked")))
-            .findFirst()
-            .orElseThrow();
+        // A required label pins the parked child to this member.
+        WebMember holder = CLUSTER.readOnly();
         await().untilAsserted(
                 () -> assertThat(health(holder).at("/details/parked/children/0").asString()).isEqualTo("parked"));
         CLUSTER.readOnly()

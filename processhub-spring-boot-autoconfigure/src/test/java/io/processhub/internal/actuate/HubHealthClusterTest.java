@@ -4,17 +4,15 @@ import java.util.List;
 import java.util.Objects;
 
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.ChildContext;
-import io.processhub.ChildProcess;
 import io.processhub.Hub;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthAutoConfiguration;
 import io.processhub.actuate.HubHealthIndicator;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.internal.hub.HubLifecycle;
-import io.processhub.support.TestCluster;
-import io.processhub.test.FreePorts;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.SleepingChild;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,9 +34,8 @@ import static org.awaitility.Awaitility.await;
 /** Tests for {@link HubHealthIndicator}. */
 class HubHealthClusterTest {
 
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class, HubHealthAutoConfiguration.class))
-        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"));
+    private final ApplicationContextRunner runner = TestApplications.runner()
+        .withConfiguration(AutoConfigurations.of(HubHealthAutoConfiguration.class));
 
     @Test
     void aHubThatRunsIsUp() {
@@ -57,7 +54,7 @@ class HubHealthClusterTest {
     @Tag("extended")
     @Test
     void unreachedPeersAreListedUntilOneJoins() {
-        int first = FreePorts.first(2);
+        int first = FixedPlacement.ports();
         ApplicationContextRunner listed = this.runner.withPropertyValues("processhub.cluster.join.mode=tcp",
                 "processhub.cluster.join.members=localhost:%d,localhost:%d".formatted(first, first + 1));
         listed.withPropertyValues("processhub.cluster.port=" + first).run((context) -> {
@@ -175,14 +172,10 @@ class HubHealthClusterTest {
     }
 
     @HubProcess("broken")
-    static class Broken implements ChildProcess<Void> {
+    static class Broken extends SleepingChild {
 
         Broken() {
             throw new IllegalStateException("no such market");
-        }
-
-        @Override
-        public void run(ChildContext<Void> child) {
         }
 
     }

@@ -7,7 +7,6 @@ import java.util.stream.Stream;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Scope;
-import io.processhub.support.ActuatorCluster;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.Tag;
@@ -20,10 +19,10 @@ import tools.jackson.databind.JsonNode;
 
 import org.springframework.boot.actuate.audit.AuditEvent;
 
-import static io.processhub.support.ActuatorCluster.HUB;
-import static io.processhub.support.ActuatorCluster.encoded;
-import static io.processhub.support.ActuatorCluster.ids;
-import static io.processhub.support.ActuatorCluster.stateOf;
+import static io.processhub.internal.actuate.ActuatorCluster.HUB;
+import static io.processhub.internal.actuate.ActuatorCluster.encoded;
+import static io.processhub.internal.actuate.ActuatorCluster.ids;
+import static io.processhub.internal.actuate.ActuatorCluster.stateOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -203,18 +202,12 @@ class HubOperationsClusterTest {
 
     @Test
     void manualMoveSucceedsUnlessChildIsAlreadyOnTarget() {
-        String holder = CLUSTER.readOnly().hub().find("c00001").orElseThrow().claims().getFirst().member().value();
-        String target = CLUSTER.members()
-            .stream()
-            .map(WebMember::id)
-            .filter((id) -> !id.equals(holder))
-            .findFirst()
-            .orElseThrow();
+        String holder = holder("c00001");
+        String target = otherThan(holder);
         Response moved = move("c00001", target);
         assertThat(moved.status()).as(moved.text()).isEqualTo(200);
         assertThat(moved.body().path("member").asString()).isEqualTo(target);
-        assertThat(CLUSTER.writable().hub().find("c00001").orElseThrow().claims().getFirst().member().value())
-            .isEqualTo(target);
+        assertThat(holder("c00001")).isEqualTo(target);
         await().untilAsserted(
                 () -> assertThat(CLUSTER.readOnly().get(HUB + "/child?id=c00001").body().path("why").asString())
                     .contains("The child is on " + target, "assigns it to " + holder, "it was moved away manually",
@@ -249,11 +242,7 @@ class HubOperationsClusterTest {
         assertThat(answer.body().path("member").asString()).isEqualTo(named.id());
         await().until(() -> status(named.id()).equals("CORDONED"));
         List<String> late = IntStream.range(0, 30).mapToObj((i) -> "late" + i).toList();
-        CLUSTER.readOnly()
-            .hub()
-            .startAll(late.stream().map((id) -> ChildSpec.of(id, "idle", new WebMember.Idle.Args("t", 1))).toList())
-            .join()
-            .orThrow();
+        CLUSTER.readOnly().hub().startAll(WebMember.Idle.specs("late", late.size())).join().orThrow();
         assertThat(named.hub().children(Scope.LOCAL)).hasSize(before);
         String kept = named.hub().children(Scope.LOCAL).getFirst().key().value();
         assertThat(CLUSTER.readOnly().get(HUB + "/child?id=" + encoded(kept)).body().path("why").asString())
@@ -308,15 +297,19 @@ class HubOperationsClusterTest {
     @Test
     void rebalanceReturnsManuallyMovedChildren() {
         String holder = holder("c00003");
-        String target = CLUSTER.members()
-            .stream()
-            .map(WebMember::id)
-            .filter((id) -> !id.equals(holder))
-            .findAny()
-            .orElseThrow();
+        String target = otherThan(holder);
         assertThat(move("c00003", target).status()).isEqualTo(200);
         assertThat(CLUSTER.writable().post(HUB + "/rebalance", "{}").status()).isEqualTo(202);
         await().until(() -> holder("c00003").equals(holder));
+    }
+
+    private static String otherThan(String member) {
+        return CLUSTER.members()
+            .stream()
+            .map(WebMember::id)
+            .filter((id) -> !id.equals(member))
+            .findFirst()
+            .orElseThrow();
     }
 
     private static String holder(String id) {

@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Scope;
 import io.processhub.support.PrometheusScrape;
-import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
-import org.junit.jupiter.api.AfterEach;
+import io.processhub.test.ClusterTestKit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,28 +36,22 @@ class MovesEndpointClusterTest {
 
     private static final int CHILDREN = 60;
 
+    @AutoClose
+    private final ClusterTestKit cluster = WebMember.kit("logging.level.io.processhub=info",
+            "management.endpoint.processhub.access=unrestricted", "processhub.migration.strategy=hot-swap");
+
     private final List<WebMember> members = new ArrayList<>();
 
     private final Instant begin = Instant.now();
 
     @BeforeEach
     void start() {
-        TestApplications cluster = new TestApplications();
         for (int i = 0; i < 3; i++) {
-            this.members.add(WebMember.start(cluster, "management.endpoint.processhub.access=unrestricted",
-                    "processhub.migration.strategy=hot-swap", "processhub.cluster.labels.place=" + i));
+            this.members.add(WebMember.of(this.cluster.join("processhub.cluster.labels.place=" + i).context()));
         }
-        everyMember((member) -> assertThat(member.hub().members()).hasSize(3));
-        List<ChildSpec> specs = IntStream.range(0, CHILDREN)
-            .mapToObj((i) -> ChildSpec.of("c" + i, "idle", new WebMember.Idle.Args("t", 1)))
-            .toList();
-        this.members.getFirst().hub().startAll(specs).join().orThrow();
-        everyMember((member) -> assertThat(member.hub().children()).hasSize(CHILDREN));
-    }
 
-    @AfterEach
-    void stop() {
-        this.members.parallelStream().forEach(WebMember::close);
+        this.members.getFirst().hub().startAll(WebMember.Idle.specs("c", CHILDREN)).join().orThrow();
+        everyMember((member) -> assertThat(member.hub().children()).hasSize(CHILDREN));
     }
 
     private void everyMember(Consumer<WebMember> assertions) {

@@ -7,9 +7,8 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.support.PrometheusScrape;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
-import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +21,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class SeveralHubsActuatorClusterTest {
 
+    @AutoClose
     private static WebMember member;
 
     @BeforeAll
@@ -34,18 +34,9 @@ class SeveralHubsActuatorClusterTest {
                 "management.endpoint.processhub.access=unrestricted", "management.info.processhub.enabled=true");
     }
 
-    @AfterAll
-    static void stop() {
-        member.close();
-    }
-
     @AfterEach
     void stopChildren() {
         hub("prices").children().forEach((row) -> hub("prices").stop(row.key().value()).join().orThrow());
-    }
-
-    private static void eventually(ThrowingRunnable assertion) {
-        await().untilAsserted(assertion);
     }
 
     private ProcessHubTemplate hub(String name) {
@@ -88,7 +79,7 @@ class SeveralHubsActuatorClusterTest {
 
     @Test
     void healthHasAnEntryForEachHub() {
-        eventually(() -> {
+        await().untilAsserted(() -> {
             JsonNode hubs = member.get("/health/processHub").body().path("components");
             assertThat(hubs.path("prices").path("status").stringValue()).isEqualTo("UP");
             assertThat(hubs.path("games").path("status").stringValue()).isEqualTo("OUT_OF_SERVICE");
@@ -119,7 +110,7 @@ class SeveralHubsActuatorClusterTest {
         double restarts = sumOrZero("processhub_child_restarts_total", "hub=\"prices\"");
         double starts = sumOrZero("processhub_child_start_seconds_count", "hub=\"prices\"", "type=\"idle\"");
         startTwo();
-        eventually(() -> {
+        await().untilAsserted(() -> {
             PrometheusScrape scrape = PrometheusScrape.of(member);
             assertThat(scrape.sum("processhub_registry_size", "hub=\"prices\"")).isEqualTo(2);
             assertThat(scrape.sum("processhub_registry_size", "hub=\"games\"")).isZero();
@@ -131,7 +122,7 @@ class SeveralHubsActuatorClusterTest {
         });
         hub("prices").stopHub().join();
         hub("prices").startHub().join();
-        eventually(() -> {
+        await().untilAsserted(() -> {
             PrometheusScrape scrape = PrometheusScrape.of(member);
             assertThat(scrape.sum("processhub_registry_size", "hub=\"prices\"")).isEqualTo(2);
             assertThat(scrape.sum("processhub_children", "hub=\"prices\"", "type=\"idle\"", "state=\"running\""))

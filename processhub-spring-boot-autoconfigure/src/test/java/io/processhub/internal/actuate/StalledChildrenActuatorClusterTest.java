@@ -13,16 +13,13 @@ import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthIndicator;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.metrics.HubMeters;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
@@ -37,28 +34,22 @@ class StalledChildrenActuatorClusterTest {
 
     @Test
     void stalledChildrenAreReportedByStep(CapturedOutput output) {
-        new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
-            .withUserConfiguration(SlowChild.class)
-            .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"))
-            .run((context) -> {
-                LocalHub hub = context.getBean(LocalHub.class);
-                MeterRegistry meters = new SimpleMeterRegistry();
-                new HubMeters("default", hub, List.of("slow")).bindTo(meters);
-                Gauge starting = meters.get("processhub.children.stalled").tag("step", "start").gauge();
-                context.getBean(ProcessHubTemplate.class)
-                    .start(ChildSpec.of("warming-up", "slow", null))
-                    .join()
-                    .orThrow();
-                assertThat(starting.value()).isZero();
+        TestApplications.runner().withUserConfiguration(SlowChild.class).run((context) -> {
+            LocalHub hub = context.getBean(LocalHub.class);
+            MeterRegistry meters = new SimpleMeterRegistry();
+            new HubMeters("default", hub, List.of("slow")).bindTo(meters);
+            Gauge starting = meters.get("processhub.children.stalled").tag("step", "start").gauge();
+            context.getBean(ProcessHubTemplate.class).start(ChildSpec.of("warming-up", "slow", null)).join().orThrow();
+            assertThat(starting.value()).isZero();
 
-                await().until(() -> starting.value() == 1);
-                assertThat(HubHealthIndicator.detailsOf(hub)).containsEntry("stalled", Map.of("start", 1));
-                await().untilAsserted(() -> assertThat(output).contains("at step 'start'", "1 [warming-up]"));
+            await().until(() -> starting.value() == 1);
+            assertThat(HubHealthIndicator.detailsOf(hub)).containsEntry("stalled", Map.of("start", 1));
+            await().untilAsserted(() -> assertThat(output).contains("at step 'start'", "1 [warming-up]"));
 
-                context.getBean(CountDownLatch.class).countDown();
-                await().until(() -> starting.value() == 0);
-                assertThat(HubHealthIndicator.detailsOf(hub)).doesNotContainKey("stalled");
-            });
+            context.getBean(CountDownLatch.class).countDown();
+            await().until(() -> starting.value() == 0);
+            assertThat(HubHealthIndicator.detailsOf(hub)).doesNotContainKey("stalled");
+        });
     }
 
     static class SlowChild {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.web.server.servlet.context.ServletWebServerInitializedEvent;
 import org.springframework.context.event.EventListener;
 
-import static io.processhub.support.ActuatorCluster.HUB;
+import static io.processhub.internal.actuate.ActuatorCluster.HUB;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests the endpoint of a member whose hub is not running. */

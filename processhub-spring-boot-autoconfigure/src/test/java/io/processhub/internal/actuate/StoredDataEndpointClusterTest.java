@@ -25,7 +25,7 @@ import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,8 +42,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 
+import static io.processhub.internal.actuate.ActuatorCluster.HUB;
 import static io.processhub.internal.transaction.Accounts.script;
-import static io.processhub.support.ActuatorCluster.HUB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -58,8 +58,10 @@ class StoredDataEndpointClusterTest {
 
     private static final String MASK = "******";
 
+    @AutoClose
     private WebMember showing;
 
+    @AutoClose
     private WebMember hiding;
 
     @BeforeAll
@@ -77,12 +79,6 @@ class StoredDataEndpointClusterTest {
                 "processhub.messages.max-attempts=1", "processhub.calls.blocked-after=1s",
                 "management.endpoint.processhub.access=unrestricted",
                 "management.endpoint.processhub.show-values=" + show);
-    }
-
-    @AfterAll
-    void stop() {
-        this.hiding.close();
-        this.showing.close();
     }
 
     private ProcessHubTemplate hub() {

@@ -10,12 +10,11 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
-import io.processhub.support.TestCluster;
+import io.processhub.support.FixedPlacement;
+import io.processhub.support.TestApplications;
 import io.processhub.support.Ticker;
-import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -32,10 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests applications that use Hazelcast themselves. */
 class ApplicationHazelcastClusterTest {
 
-    private final ApplicationContextRunner runnerWithoutBootsModule = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
-        .withUserConfiguration(Ticker.class)
-        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"));
+    private final ApplicationContextRunner runnerWithoutBootsModule = TestApplications.runner()
+        .withUserConfiguration(Ticker.class);
 
     private final ApplicationContextRunner runner = this.runnerWithoutBootsModule
         .withConfiguration(AutoConfigurations.of(HazelcastAutoConfiguration.class));
@@ -106,10 +103,9 @@ class ApplicationHazelcastClusterTest {
     }
 
     private static Config config(Environment environment) {
-        HazelcastSettings settings = HazelcastSettings.DEFAULT
-            .withClusterName(environment.getRequiredProperty("processhub.cluster.name") + "-own")
-            .withPorts(environment.getRequiredProperty("processhub.cluster.port", Integer.class), 10);
-        return HazelcastConfigs.of(settings.withJoin(HazelcastSettings.Join.SINGLE, List.of()));
+        HazelcastSettings settings = TestApplications.hazelcastSettings(environment);
+        return HazelcastConfigs.of(settings.withClusterName(settings.clusterName() + "-own")
+            .withJoin(HazelcastSettings.Join.SINGLE, List.of()));
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -117,13 +113,8 @@ class ApplicationHazelcastClusterTest {
 
         @Bean
         Config config(Environment environment) {
-            Config config = new Config().setInstanceName("own-" + environment.getProperty("processhub.cluster.name"));
-            config.setClusterName(environment.getRequiredProperty("processhub.cluster.name"));
-            config.getNetworkConfig()
-                .setPort(environment.getRequiredProperty("processhub.cluster.port", Integer.class));
-            config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
-            config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
-            return config;
+            return TestApplications.applicationConfig(environment)
+                .setInstanceName("own-" + environment.getProperty("processhub.cluster.name"));
         }
 
     }
@@ -154,7 +145,7 @@ class ApplicationHazelcastClusterTest {
         @Bean(destroyMethod = "shutdown")
         HazelcastInstance client() {
             ClientConfig config = new ClientConfig().setClusterName("elsewhere");
-            config.getNetworkConfig().addAddress("127.0.0.1:" + FreePorts.first(1));
+            config.getNetworkConfig().addAddress("127.0.0.1:" + FixedPlacement.ports());
             config.getConnectionStrategyConfig().setAsyncStart(true);
             return HazelcastClient.newHazelcastClient(config);
         }

@@ -2,17 +2,16 @@ package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
 
 import io.processhub.ChildRecord;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Import;
@@ -27,27 +26,19 @@ import static org.awaitility.Awaitility.await;
  */
 class DevToolsRestartClusterTest {
 
+    @AutoClose
     private final TestApplications applications = new TestApplications();
-
-    @AfterEach
-    void close() {
-        this.applications.close();
-    }
 
     private ConfigurableApplicationContext startBy(ClassLoader loader) throws ClassNotFoundException {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(loader);
         try {
-            return new SpringApplicationBuilder(new DefaultResourceLoader(loader),
-                    loader.loadClass(Application.class.getName()))
-                .web(WebApplicationType.NONE)
-                .run(List
-                    .of(this.applications.cluster.properties("processhub.children[0].id=a",
-                            "processhub.children[0].type=ticker", "processhub.children[0].args.interval=1h"))
-                    .stream()
-                    .map((property) -> "--" + property)
-                    .toArray(String[]::new));
+            return TestApplications.run(
+                    new SpringApplicationBuilder(new DefaultResourceLoader(loader),
+                            loader.loadClass(Application.class.getName())),
+                    this.applications.cluster.properties(TestCluster.LONG_LEASE, "processhub.children[0].id=a",
+                            "processhub.children[0].type=ticker", "processhub.children[0].args.interval=1h"));
         }
         finally {
             thread.setContextClassLoader(before);

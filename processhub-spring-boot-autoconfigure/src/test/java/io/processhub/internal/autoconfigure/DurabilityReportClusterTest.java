@@ -8,7 +8,6 @@ import javax.sql.DataSource;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.coordination.HubSettings;
 import io.processhub.coordination.RecoverySettings;
 import io.processhub.durability.DurableTables;
@@ -16,8 +15,7 @@ import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.runtime.RegistryStore;
 import io.processhub.support.H2Databases;
-import io.processhub.support.TestCluster;
-import org.jspecify.annotations.Nullable;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -25,7 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.assertj.AssertableApplicationContext;
@@ -33,6 +30,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -46,9 +44,7 @@ class DurabilityReportClusterTest {
 
     private static final String PREFIX = "processhub.durability.";
 
-    private final ApplicationContextRunner none = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
-        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"));
+    private final ApplicationContextRunner none = TestApplications.runner();
 
     private final ApplicationContextRunner jdbc = this.none.withPropertyValues(PREFIX + "store=jdbc");
 
@@ -61,14 +57,6 @@ class DurabilityReportClusterTest {
             throw new AssertionError("no report", failure);
         }
         return analysis;
-    }
-
-    private static @Nullable Throwable rootOf(AssertableApplicationContext context) {
-        Throwable cause = context.getStartupFailure();
-        while (cause != null && cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     @Test
@@ -112,7 +100,9 @@ class DurabilityReportClusterTest {
     @Test
     void applicationInstanceWithoutMapStoresIsRejected() {
         this.runner.withUserConfiguration(OwnInstance.class).run((context) -> {
-            assertThat(rootOf(context)).isInstanceOf(HubStartException.class)
+            assertThat(context).getFailure()
+                .rootCause()
+                .isInstanceOf(HubStartException.class)
                 .hasMessageContainingAll(
                         "Its maps 'processhub.default.registry' and 'processhub.default.states' are not both backed",
                         "pass its configuration through io.processhub.hazelcast.HazelcastConfigs.store");
@@ -207,11 +197,8 @@ class DurabilityReportClusterTest {
     static class OwnConfig {
 
         @Bean
-        Config config() {
-            Config config = new Config().setClusterName("own-" + UUID.randomUUID());
-            config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
-            config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
-            return config;
+        Config config(Environment environment) {
+            return TestApplications.applicationConfig(environment);
         }
 
     }
@@ -219,8 +206,9 @@ class DurabilityReportClusterTest {
     static class OwnInstance {
 
         @Bean
-        HazelcastInstance hazelcast() {
-            return Hazelcast.newHazelcastInstance(HazelcastConfigs.complete(new OwnConfig().config()));
+        HazelcastInstance hazelcast(Environment environment) {
+            return Hazelcast
+                .newHazelcastInstance(HazelcastConfigs.complete(TestApplications.applicationConfig(environment)));
         }
 
     }

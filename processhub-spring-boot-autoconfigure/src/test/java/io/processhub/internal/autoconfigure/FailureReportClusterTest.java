@@ -31,7 +31,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -40,6 +39,7 @@ import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.FilterType;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Scope;
+import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 import org.springframework.stereotype.Service;
 
@@ -172,9 +172,7 @@ class FailureReportClusterTest {
 
     @Test
     void injectedChildTypeThatCanBeCreatedCausesAWarning(CapturedOutput output) {
-        TestApplications
-            .run(new SpringApplicationBuilder(Application.class, InjectsSilently.class), this.cluster.properties())
-            .close();
+        new TestApplications().start(List.of(Application.class, InjectsSilently.class)).close();
         assertThat(output.getAll().lines().filter((line) -> line.contains("injects child type")))
             .satisfiesExactlyInAnyOrder((line) -> assertThat(line).contains("'consumer'", "'ticker'", "hub.client("),
                     (line) -> assertThat(line).contains("'payer'", "'wallet'", "hub.entity("));
@@ -433,11 +431,7 @@ class FailureReportClusterTest {
     }
 
     @HubProcess("ticker")
-    static class OtherTicker implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) {
-        }
+    static class OtherTicker extends SleepingChild {
 
     }
 
@@ -480,11 +474,8 @@ class FailureReportClusterTest {
     static class OwnInstance {
 
         @Bean
-        HazelcastInstance hazelcast(@Value("${processhub.cluster.name}") String name) {
-            Config config = new Config().setClusterName(name);
-            config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
-            config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
-            return Hazelcast.newHazelcastInstance(config);
+        HazelcastInstance hazelcast(Environment environment) {
+            return Hazelcast.newHazelcastInstance(TestApplications.applicationConfig(environment));
         }
 
     }

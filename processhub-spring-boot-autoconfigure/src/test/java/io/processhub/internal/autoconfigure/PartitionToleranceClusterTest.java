@@ -8,11 +8,9 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.coordination.HubSettings;
 import io.processhub.coordination.LeaseSettings;
 import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.runtime.HubStartException;
@@ -21,6 +19,7 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.runtime.QuorumGuard;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
 import org.jspecify.annotations.Nullable;
@@ -52,9 +51,8 @@ class PartitionToleranceClusterTest {
 
     private static final String MAP = HazelcastConfigs.registryName("default");
 
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class, HazelcastAutoConfiguration.class))
-        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"));
+    private final ApplicationContextRunner runner = TestApplications.runner()
+        .withConfiguration(AutoConfigurations.of(HazelcastAutoConfiguration.class));
 
     @Test
     void defaultIsDivergenceWithoutSplitBrainProtection() {
@@ -268,21 +266,13 @@ class PartitionToleranceClusterTest {
 
         @Bean
         Config config(Environment environment) {
-            Config config = new Config();
-            config.setClusterName(environment.getRequiredProperty("processhub.cluster.name"));
-            config.getNetworkConfig()
-                .setPort(environment.getRequiredProperty("processhub.cluster.port", Integer.class));
-            config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
-            config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
-            return config;
+            return TestApplications.applicationConfig(environment);
         }
 
     }
 
     private static Config ownConfig(Environment environment) {
-        return HazelcastConfigs
-            .of(HazelcastSettings.DEFAULT.withClusterName(environment.getRequiredProperty("processhub.cluster.name"))
-                .withPorts(environment.getRequiredProperty("processhub.cluster.port", Integer.class), 10));
+        return HazelcastConfigs.of(TestApplications.hazelcastSettings(environment));
     }
 
     @Configuration(proxyBeanMethods = false)

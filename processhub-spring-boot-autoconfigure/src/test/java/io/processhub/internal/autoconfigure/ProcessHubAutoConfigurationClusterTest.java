@@ -108,19 +108,23 @@ class ProcessHubAutoConfigurationClusterTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            bounded-load | bounded-load.epsilon | 0 | 0.0 (expected: more than 0, at most 10)
-            bounded-load | bounded-load.virtual-nodes | 0 | 0 (expected: 1 to 10,000)
-            load-balancer | load-balancer.push-interval | -1s | PT-1S (expected: more than 0, at most 365 days)
-            load-balancer | load-balancer.max-history-size | 0 | 0 (expected: 1 to 10,000)
-            load-balancer | load-balancer.weight-decay-factor | 2 | 2.0 (expected: more than 0, at most 1)
+            distribution | bounded-load.epsilon | 0 | 0.0 (expected: more than 0, at most 10)
+            distribution | bounded-load.virtual-nodes | 0 | 0 (expected: 1 to 10,000)
+            distribution | load-balancer.push-interval | -1s | PT-1S (expected: more than 0, at most 365 days)
+            distribution | load-balancer.max-history-size | 0 | 0 (expected: 1 to 10,000)
+            distribution | load-balancer.weight-decay-factor | 2 | 2.0 (expected: more than 0, at most 1)
+            synchronization | gossip.recipients | 0 | 0 (expected: 1 or more)
+            synchronization | gossip.interval | 0s | PT0S (expected: more than 0, at most 365 days)
+            synchronization | gossip.sync-interval | -1s | PT-1S (expected: more than 0, at most 365 days)
             """)
-    void invalidDistributionOptionIsReported(String id, String option, String value, String reason) {
+    void invalidStrategyOptionIsReported(String kind, String option, String value, String reason) {
+        String property = "processhub." + kind + "." + option;
         this.runner
-            .withPropertyValues("processhub.distribution.strategy=" + id,
-                    "processhub.distribution." + option + "=" + value)
-            .run((context) -> assertThat(context).getFailure()
-                .rootCause()
-                .hasMessageContaining(reason.substring(reason.indexOf('('))));
+            .withPropertyValues("processhub." + kind + ".strategy=" + option.split("\\.")[0], property + "=" + value)
+            .run((context) -> {
+                assertThat(invalidValueCause(context.getStartupFailure()).getName()).isEqualTo(property);
+                assertThat(invalidValueCause(context.getStartupFailure()).getReason()).isEqualTo(reason);
+            });
     }
 
     @Test
@@ -134,21 +138,6 @@ class ProcessHubAutoConfigurationClusterTest {
                 "processhub.synchronization.gossip.interval=20ms", "processhub.synchronization.gossip.sync-interval=4s")
             .run((context) -> assertThat(context.getBean(HubSettings.class).synchronization())
                 .isEqualTo(new Gossip(5, true, Duration.ofMillis(20), Duration.ofSeconds(4))));
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            recipients    | 0   | 0 (expected: 1 or more)
-            interval      | 0s  | PT0S (expected: more than 0, at most 365 days)
-            sync-interval | -1s | PT-1S (expected: more than 0, at most 365 days)
-            """)
-    void invalidGossipValuesAreRejected(String name, String value, String reason) {
-        String property = "processhub.synchronization.gossip." + name;
-        this.runner.withPropertyValues("processhub.synchronization.strategy=gossip", property + "=" + value)
-            .run((context) -> {
-                assertThat(invalidValueCause(context.getStartupFailure()).getName()).isEqualTo(property);
-                assertThat(invalidValueCause(context.getStartupFailure()).getReason()).isEqualTo(reason);
-            });
     }
 
     @Test

@@ -5,9 +5,7 @@ import java.util.stream.Stream;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
@@ -22,10 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.logging.LogLevel;
 import org.springframework.boot.logging.LoggingSystem;
-import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -52,8 +48,10 @@ class SecretClusterTest {
     @ParameterizedTest
     @MethodSource("strangers")
     void joinWithWrongSecretOrClusterNameIsRejectedAndLoggedOnBothSides(List<String> settings, CapturedOutput output) {
-        List<ProcessHubTemplate> members = this.applications.startAll(2, Application.class, SECRET + "open sesame");
-        ProcessHubTemplate stranger = this.applications.start(Application.class, settings.toArray(String[]::new))
+        List<ProcessHubTemplate> members = this.applications.startAll(2, TestApplications.Plain.class,
+                SECRET + "open sesame");
+        ProcessHubTemplate stranger = this.applications
+            .start(TestApplications.Plain.class, settings.toArray(String[]::new))
             .getBean(ProcessHubTemplate.class);
         assertThat(stranger.members()).hasSize(1);
         assertThat(members).allSatisfy((member) -> assertThat(member.members()).hasSize(2));
@@ -76,14 +74,16 @@ class SecretClusterTest {
 
     @Test
     void blankSecretIsRejected() {
-        runner(SECRET).run((context) -> assertThat(context).getFailure()
-            .rootCause()
-            .hasMessageContaining("secret: blank (expected: a long random string)"));
+        TestApplications.runner(SECRET)
+            .run((context) -> assertThat(context).getFailure()
+                .rootCause()
+                .hasMessageContaining("secret: blank (expected: a long random string)"));
     }
 
     @Test
     void secretIsAppliedToApplicationConfig() {
-        runner(SECRET + "open sesame").withBean(Config.class, SecretClusterTest::ownConfig)
+        TestApplications.runner(SECRET + "open sesame")
+            .withBean(Config.class, SecretClusterTest::ownConfig)
             .run((context) -> assertThat(ClusterSecret
                 .isIn(context.getBean(HazelcastConfiguration.OWN, HazelcastInstance.class).getConfig())).isTrue());
     }
@@ -96,7 +96,7 @@ class SecretClusterTest {
     void logDoesNotRevealTokenDerivedFromSecret(CapturedOutput output) {
         Config own = HazelcastConfigs.tellAll(ownConfig()).setProperty("hazelcast.logging.details.enabled", "true");
         this.logging.setLogLevel("com.hazelcast", LogLevel.INFO);
-        runner(SECRET + "open sesame").withBean(Config.class, () -> own).run((context) -> {
+        TestApplications.runner(SECRET + "open sesame").withBean(Config.class, () -> own).run((context) -> {
             HazelcastInstance member = context.getBean(HazelcastConfiguration.OWN, HazelcastInstance.class);
             String needed = member.getConfig().getClusterName().split(":")[1];
             assertThat(needed).hasSizeGreaterThan(30);
@@ -107,7 +107,7 @@ class SecretClusterTest {
 
     @Test
     void applicationInstanceWithoutSecretIsRejected() {
-        runner(SECRET + "open sesame")
+        TestApplications.runner(SECRET + "open sesame")
             .withBean(HazelcastInstance.class, () -> HazelcastMember.start(ownConfig()),
                     (bean) -> bean.setDestroyMethodName("shutdown"))
             .run((context) -> assertThat(context).getFailure()
@@ -116,20 +116,9 @@ class SecretClusterTest {
                 .hasMessageContaining("can join the instance without processhub.cluster.secret"));
     }
 
-    private static ApplicationContextRunner runner(String setting) {
-        return new ApplicationContextRunner()
-            .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
-            .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single", setting));
-    }
-
     private static Config ownConfig() {
         return HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(new TestCluster().port(), 1)
             .withJoin(HazelcastSettings.Join.SINGLE, List.of()));
-    }
-
-    @PlainApplication
-    static class Application {
-
     }
 
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
@@ -12,7 +11,6 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.HubNotRunningException;
-import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
 import io.processhub.Scope;
@@ -20,15 +18,14 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.distribution.BoundedLoad;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
 import io.processhub.support.TwoHubsApplication;
-import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -46,15 +43,11 @@ class SeveralHubsContextClusterTest {
 
     private ConfigurableApplicationContext start(String... properties) {
         return this.applications.start(TwoHubsApplication.class,
-                Stream.concat(Stream.of(TwoHubsApplication.HUBS), Stream.of(properties)).toArray(String[]::new));
+                TestCluster.merge(List.of(TwoHubsApplication.HUBS), properties));
     }
 
     private static ProcessHubTemplate hub(ConfigurableApplicationContext application, String name) {
         return application.getBean(name, ProcessHubTemplate.class);
-    }
-
-    private static void eventually(ThrowingRunnable assertion) {
-        await().untilAsserted(assertion);
     }
 
     private static List<ChildSpec> specs(@Nullable Object args) {
@@ -104,8 +97,8 @@ class SeveralHubsContextClusterTest {
         assertThat(hub(application, "prices").localMember().labels()).containsOnlyKeys("zone");
         assertThat(hub(application, "games").localMember().labels()).containsOnlyKeys("zone", "gpu");
         assertThat(hub(application, "games").localMember().weight()).isEqualTo(2);
-        eventually(() -> assertThat(hub(application, "prices").find("shared")).isPresent());
-        eventually(() -> assertThat(hub(application, "games").find("own"))
+        await().untilAsserted(() -> assertThat(hub(application, "prices").find("shared")).isPresent());
+        await().untilAsserted(() -> assertThat(hub(application, "games").find("own"))
             .hasValueSatisfying((row) -> assertThat(row.spec().args()).hasToString("{\"seats\":3}")));
         assertThat(hub(application, "games").find("shared")).isEmpty();
     }
@@ -118,7 +111,7 @@ class SeveralHubsContextClusterTest {
         assertThat(application.getBean(TwoHubsApplication.InjectedBeans.class).hooksOfGames.hooks()).hasSize(1);
         hub(application, "prices").start(ChildSpec.of("p", "session", null)).join().orThrow();
         hub(application, "games").start(ChildSpec.of("g", "session", SEATS)).join().orThrow();
-        eventually(() -> {
+        await().untilAsserted(() -> {
             assertThat(ears.sorted(ears.everywhere)).containsExactly("g", "p");
             assertThat(ears.inPrices).containsExactly("p");
             assertThat(ears.inGames).containsExactly("g");
@@ -129,39 +122,35 @@ class SeveralHubsContextClusterTest {
     @Test
     void hubOnTwoOfThreeMembersIsIndependentOfThirdMember() {
         String[] quorum = { "processhub.hubs.games.partition-tolerance.strategy=majority-quorum" };
-        ConfigurableApplicationContext without = this.applications.start(OnlyPrices.class,
-                Stream.concat(Stream.of(TwoHubsApplication.HUBS), Stream.of("processhub.hubs.games.enabled=false"))
-                    .toArray(String[]::new));
+        ConfigurableApplicationContext without = this.applications.start(
+                List.of(TestApplications.Plain.class, TwoHubsApplication.Feed.class, TwoHubsApplication.Room.class),
+                TestCluster.merge(List.of(TwoHubsApplication.HUBS), "processhub.hubs.games.enabled=false"));
         List<ConfigurableApplicationContext> with = List.of(start(quorum), start(quorum));
         assertThat(without.containsBean("games")).isFalse();
         List<ProcessHubTemplate> games = with.stream().map((application) -> hub(application, "games")).toList();
-        eventually(() -> assertThat(games).allSatisfy((hub) -> assertThat(hub.members()).hasSize(2)));
-        eventually(() -> assertThat(hub(without, "prices").members()).hasSize(3));
+        await().untilAsserted(() -> assertThat(games).allSatisfy((hub) -> assertThat(hub.members()).hasSize(2)));
+        await().untilAsserted(() -> assertThat(hub(without, "prices").members()).hasSize(3));
         // The first member holds a quorum on its own until the second becomes a voter.
-        eventually(() -> assertThat(games).allMatch((hub) -> hub.quorum().held() && hub.quorum().required() == 2));
+        await().untilAsserted(
+                () -> assertThat(games).allMatch((hub) -> hub.quorum().held() && hub.quorum().required() == 2));
         games.getFirst().startAll(specs(SEATS)).orTimeout(60, TimeUnit.SECONDS).join().orThrow();
         hub(without, "prices").startAll(specs(null)).orTimeout(60, TimeUnit.SECONDS).join().orThrow();
-        eventually(() -> assertThat(games).allSatisfy((hub) -> {
+        await().untilAsserted(() -> assertThat(games).allSatisfy((hub) -> {
             assertThat(hub.children()).hasSize(CHILDREN).allMatch((row) -> row.claims().size() == 2);
             assertThat(hub.children())
                 .allMatch((row) -> row.claims().stream().filter((claim) -> claim.role() == Role.ACTIVE).count() == 1);
         }));
-        eventually(() -> assertThat(hub(without, "prices").children(Scope.LOCAL)).isNotEmpty());
+        await().untilAsserted(() -> assertThat(hub(without, "prices").children(Scope.LOCAL)).isNotEmpty());
         without.close();
-        eventually(() -> assertThat(hub(with.getFirst(), "prices").members()).hasSize(2));
-        eventually(() -> assertThat(games).allMatch((hub) -> hub.quorum().held()));
-        eventually(() -> assertThat(games.getFirst().find("c0").flatMap((row) -> row.active()).map(Claim::state))
-            .contains(Claim.State.RUNNING));
+        await().untilAsserted(() -> assertThat(hub(with.getFirst(), "prices").members()).hasSize(2));
+        await().untilAsserted(() -> assertThat(games).allMatch((hub) -> hub.quorum().held()));
+        await().untilAsserted(
+                () -> assertThat(games.getFirst().find("c0").flatMap((row) -> row.active()).map(Claim::state))
+                    .contains(Claim.State.RUNNING));
 
         hub(with.getFirst(), "prices").stopHub().join();
-        eventually(() -> assertThat(hub(with.getLast(), "prices").children(Scope.LOCAL)).hasSize(CHILDREN));
+        await().untilAsserted(() -> assertThat(hub(with.getLast(), "prices").children(Scope.LOCAL)).hasSize(CHILDREN));
         assertThat(games).allSatisfy((hub) -> assertThat(hub.members()).hasSize(2));
-    }
-
-    @PlainApplication
-    @Import({ TwoHubsApplication.Feed.class, TwoHubsApplication.Room.class })
-    static class OnlyPrices {
-
     }
 
     @Test
@@ -173,7 +162,7 @@ class SeveralHubsContextClusterTest {
         ProcessHubTemplate games = hub(application, "games");
         prices.startAll(specs(null)).join().orThrow();
         games.start(ChildSpec.of("g", "session", SEATS)).join().orThrow();
-        eventually(() -> assertThat(prices.children()).hasSize(CHILDREN + 1));
+        await().untilAsserted(() -> assertThat(prices.children()).hasSize(CHILDREN + 1));
         String before = prices.localMember().id().value();
         long epoch = prices.find("c0").orElseThrow().epoch();
         prices.stopHub().orTimeout(60, TimeUnit.SECONDS).join();
@@ -183,7 +172,7 @@ class SeveralHubsContextClusterTest {
         prices.startHub().orTimeout(60, TimeUnit.SECONDS).join();
         prices.startHub().orTimeout(60, TimeUnit.SECONDS).join();
         assertThat(prices.localMember().id().value()).isNotEqualTo(before);
-        eventually(() -> assertThat(prices.children(Scope.LOCAL)).hasSize(CHILDREN + 1)
+        await().untilAsserted(() -> assertThat(prices.children(Scope.LOCAL)).hasSize(CHILDREN + 1)
             .allMatch((row) -> row.claims().size() == 1 && row.claims().getFirst().state() == Claim.State.RUNNING));
         assertThat(prices.find("c0").orElseThrow().epoch()).isGreaterThan(epoch);
         assertThat(prices.find("listed").map((row) -> row.key())).contains(ChildKey.of("listed"));

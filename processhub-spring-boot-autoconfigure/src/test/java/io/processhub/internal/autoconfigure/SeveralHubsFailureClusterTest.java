@@ -6,7 +6,6 @@ import java.util.List;
 import io.processhub.HookRegistry;
 import io.processhub.HubCallOperations;
 import io.processhub.HubProcess;
-import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
@@ -17,11 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -34,27 +32,14 @@ class SeveralHubsFailureClusterTest {
     private static final String[] TWO_HUBS = { "processhub.hubs.prices.restart.mode=transient",
             "processhub.hubs.games.restart.mode=permanent" };
 
-    private final TestCluster cluster = new TestCluster();
-
-    @Test
-    void aTemplateThatIsInjectedWithoutAQualifierIsExplained(CapturedOutput output) {
-        fail(List.of(WantsTemplate.class), TWO_HUBS);
-        assertThat(output).contains("APPLICATION FAILED TO START",
-                "Parameter 0 of constructor in " + WantsTemplate.class.getName(),
-                "needs a ProcessHubTemplate, but this application has one for each of its hubs: games, prices.",
-                "@Qualifier(\"games\") ProcessHubTemplate hub", "processhub.primary");
-    }
-
-    @Test
-    void partOfTheOperationsInjectedWithoutQualifierIsExplained(CapturedOutput output) {
-        fail(List.of(WantsCalls.class), TWO_HUBS);
-        assertThat(output).contains("needs a HubCallOperations, but this application has one for each of its hubs");
-    }
-
-    @Test
-    void hookRegistryInjectedWithoutQualifierIsExplained(CapturedOutput output) {
-        fail(List.of(WantsHooks.class), TWO_HUBS);
-        assertThat(output).contains("needs a HookRegistry, but this application has one for each of its hubs");
+    @ParameterizedTest
+    @ValueSource(classes = { WantsTemplate.class, WantsCalls.class, WantsHooks.class })
+    void injectionWithoutAQualifierIsExplained(Class<?> bean, CapturedOutput output) {
+        String type = bean.getDeclaredConstructors()[0].getParameterTypes()[0].getSimpleName();
+        fail(List.of(bean), TWO_HUBS);
+        assertThat(output).contains("APPLICATION FAILED TO START", "Parameter 0 of constructor in " + bean.getName(),
+                "needs a " + type + ", but this application has one for each of its hubs: games, prices.",
+                "@Qualifier(\"games\") " + type + " ", "processhub.primary");
     }
 
     @ParameterizedTest
@@ -78,10 +63,7 @@ class SeveralHubsFailureClusterTest {
                     """)
     void invalidHubPropertyIsReported(String property, String value, String reason, String more,
             CapturedOutput output) {
-        List<String> properties = new ArrayList<>(List.of(TWO_HUBS));
-        properties.removeIf((line) -> line.startsWith(property + "="));
-        properties.add(property + "=" + value);
-        fail(List.of(), properties.toArray(String[]::new));
+        fail(List.of(), TestCluster.merge(List.of(TWO_HUBS), property + "=" + value));
         assertThat(output).contains("APPLICATION FAILED TO START", reason, more);
     }
 
@@ -115,16 +97,9 @@ class SeveralHubsFailureClusterTest {
     }
 
     private void fail(List<Class<?>> more, String... properties) {
-        SpringApplicationBuilder application = new SpringApplicationBuilder(Application.class)
-            .sources(more.toArray(Class<?>[]::new));
-        assertThatException()
-            .isThrownBy(() -> TestApplications.run(application, this.cluster.properties(properties)).close());
-    }
-
-    @PlainApplication
-    @Import(Ticker.class)
-    static class Application {
-
+        List<Class<?>> sources = new ArrayList<>(List.of(TestApplications.Plain.class, Ticker.class));
+        sources.addAll(more);
+        assertThatException().isThrownBy(() -> new TestApplications().start(sources, properties).close());
     }
 
     static final class WantsTemplate {

@@ -2,7 +2,6 @@ package io.processhub.internal.autoconfigure;
 
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
@@ -12,15 +11,16 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
 import io.processhub.support.TwoHubsApplication;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -38,8 +38,7 @@ class SeveralHubsMapsClusterTest {
     private final TestApplications applications = new TestApplications();
 
     private ConfigurableApplicationContext start(Class<?> application, String... properties) {
-        return this.applications.start(application,
-                Stream.concat(Stream.of(TwoHubsApplication.HUBS), Stream.of(properties)).toArray(String[]::new));
+        return this.applications.start(application, TestCluster.merge(List.of(TwoHubsApplication.HUBS), properties));
     }
 
     private static ProcessHubTemplate hub(ConfigurableApplicationContext application, String name) {
@@ -89,13 +88,10 @@ class SeveralHubsMapsClusterTest {
     static class WithConfig {
 
         @Bean
-        Config hazelcastConfig(@Value("${processhub.cluster.name}") String name,
-                @Value("${processhub.cluster.port}") int port) {
-            Config config = new Config().setClusterName(name).setProperty("own", "yes");
-            config.setProperty("hazelcast.heartbeat.interval.seconds", "1");
-            config.getNetworkConfig().setPort(port).getInterfaces().setEnabled(true).addInterface("127.0.0.1");
-            config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
-            return config;
+        Config hazelcastConfig(Environment environment) {
+            return TestApplications.applicationConfig(environment)
+                .setProperty("own", "yes")
+                .setProperty("hazelcast.heartbeat.interval.seconds", "1");
         }
 
     }

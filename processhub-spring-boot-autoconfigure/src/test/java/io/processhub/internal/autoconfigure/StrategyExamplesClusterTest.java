@@ -85,8 +85,7 @@ class StrategyExamplesClusterTest {
         String quietHours = "processhub.migration.strategy=quiet-hours";
         ProcessHubTemplate first = this.applications.startAll(1, Application.class, quietHours).getFirst();
         start(first);
-        ProcessHubTemplate newcomer = this.applications.start(Application.class, quietHours)
-            .getBean(ProcessHubTemplate.class);
+        ProcessHubTemplate newcomer = this.applications.startHub(Application.class, quietHours);
         await().until(first::isLocked);
         newcomer.start(ChildSpec.of("new", SleepingChild.class)).get(30, TimeUnit.SECONDS).orThrow();
         assertThat(holders(first)).hasSize(CHILDREN).containsOnly(first.localMember().id());

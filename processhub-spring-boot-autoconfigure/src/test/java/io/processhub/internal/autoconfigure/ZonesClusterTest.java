@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
@@ -18,6 +17,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,11 +114,8 @@ class ZonesClusterTest {
 
     private void start(Class<?> application, List<String> zones, String... properties) {
         for (String zone : zones) {
-            ApplicationContext context = this.applications.start(application,
-                    Stream
-                        .concat(Stream.of("processhub.cluster.zone=" + zone, "processhub.restart.crash-window=0s"),
-                                Stream.of(properties))
-                        .toArray(String[]::new));
+            ApplicationContext context = this.applications.start(application, TestCluster
+                .merge(List.of("processhub.cluster.zone=" + zone, "processhub.restart.crash-window=0s"), properties));
             this.hubs.add(context.getBean(ProcessHubTemplate.class));
             this.instances.add(context.getBean(HubNode.class).hazelcast());
         }
@@ -148,14 +145,11 @@ class ZonesClusterTest {
 
     private static Config loopbackConfig(Environment environment) {
         int port = environment.getRequiredProperty("processhub.cluster.port", Integer.class);
-        Config config = new Config().setClusterName(environment.getRequiredProperty("processhub.cluster.name"))
-            .setProperty("hazelcast.phone.home.enabled", "false")
-            .setProperty("hazelcast.socket.bind.any", "false")
+        Config config = TestApplications.applicationConfig(environment)
             .setProperty("hazelcast.wait.seconds.before.join", "0")
             .setProperty("hazelcast.heartbeat.interval.seconds", "1")
             .setProperty("hazelcast.max.no.heartbeat.seconds", "5");
-        config.getNetworkConfig().setPort(port).getInterfaces().setEnabled(true).addInterface("127.0.0.1");
-        config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
+
         config.getNetworkConfig().getJoin().getTcpIpConfig().setEnabled(true).addMember("127.0.0.1:" + port);
         return config;
     }

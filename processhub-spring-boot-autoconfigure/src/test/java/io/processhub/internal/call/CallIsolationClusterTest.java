@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildContext;
@@ -58,10 +59,7 @@ class CallIsolationClusterTest {
     }
 
     private static ClusterTestKit start(int members, String... properties) {
-        return TestApplications.kit(Application.class)
-            .properties("spring.main.web-application-type=none")
-            .properties(properties)
-            .start(members);
+        return TestApplications.kit(Application.class).properties(properties).start(members);
     }
 
     /** Return the current thread's context, and leave values behind to detect leaks. */
@@ -77,10 +75,7 @@ class CallIsolationClusterTest {
         seen.clear();
         TENANT.set("acme");
         try (ClusterTestKit cluster = start(1)) {
-            cluster.hub()
-                .startAll(List.of(ChildSpec.of("a", Account.class), ChildSpec.of("b", Account.class)))
-                .join()
-                .orThrow();
+            Stream.of("a", "b").forEach((id) -> cluster.hub().start(ChildSpec.of(id, Account.class)).join().orThrow());
             AccountApi account = cluster.hub().client(AccountApi.class, "a");
             List<CompletableFuture<String>> calls = IntStream.range(0, 50)
                 .mapToObj((_) -> account.context().thenApply((known) -> known + ", " + observe()))

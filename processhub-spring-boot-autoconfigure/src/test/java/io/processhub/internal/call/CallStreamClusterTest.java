@@ -13,17 +13,16 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
-import io.processhub.ChildSpec;
 import io.processhub.support.Ledger;
 import io.processhub.support.Ledger.Entry;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +43,9 @@ class CallStreamClusterTest {
 
     private static final int MAX_IN_FLIGHT = 256;
 
+    @AutoClose
+    private final TestHubs hubs = new TestHubs();
+
     private final Ledger.ReceivedCalls book = new Ledger.ReceivedCalls();
 
     private final AtomicLong left = new AtomicLong(CALLS);
@@ -52,11 +54,8 @@ class CallStreamClusterTest {
         return hubs.join("ledger", (workers) -> new Ledger(workers, this.book));
     }
 
-    private void start(TestHubs hubs) throws Exception {
-        List<ChildSpec> specs = IntStream.range(0, KEYS)
-            .mapToObj((i) -> ChildSpec.of("k" + i, "ledger", null))
-            .toList();
-        hubs.members().getFirst().template.startAll(specs).get(30, TimeUnit.SECONDS).orThrow();
+    private void start(TestHubs hubs) {
+        hubs.members().getFirst().startAll("k", "ledger", KEYS);
         hubs.awaitRunning(KEYS);
     }
 
@@ -151,72 +150,62 @@ class CallStreamClusterTest {
 
     @Test
     void noCallIsLostOrFailsWhileMembersJoinAndLeave() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            for (int i = 0; i < 3; i++) {
-                join(hubs);
-            }
-            start(hubs);
-            long begin = System.nanoTime();
-            AtomicInteger guests = new AtomicInteger();
-            List<Caller> callers = callDuring(hubs, 3, () -> {
-                do {
-                    TestMember guest = join(hubs);
-                    await().until(() -> !guest.workers.running().isEmpty());
-                    hubs.awaitRunning(KEYS);
-                    hubs.leave(guest);
-                    hubs.awaitRunning(KEYS);
-                    guests.incrementAndGet();
-                }
-                while (this.left.get() > 0);
-            });
-            System.out.printf("%d calls in %d ms while %s members joined and left%n", CALLS,
-                    Duration.ofNanos(System.nanoTime() - begin).toMillis(), guests);
-            callers.forEach(Caller::check);
-            assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).isEmpty());
+        for (int i = 0; i < 3; i++) {
+            join(this.hubs);
         }
+        start(this.hubs);
+
+        List<Caller> callers = callDuring(this.hubs, 3, () -> {
+            do {
+                TestMember guest = join(this.hubs);
+                await().until(() -> !guest.workers.running().isEmpty());
+                this.hubs.awaitRunning(KEYS);
+                this.hubs.leave(guest);
+                this.hubs.awaitRunning(KEYS);
+
+            }
+            while (this.left.get() > 0);
+        });
+
+        callers.forEach(Caller::check);
+        assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).isEmpty());
     }
 
     @Test
     void onlyCallsInFlightToKilledMemberFail() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            join(hubs);
-            join(hubs);
-            TestMember victim = join(hubs);
-            start(hubs);
-            List<Caller> callers = callDuring(hubs, 2, () -> {
-                hubs.kill(victim);
-                hubs.awaitRunning(KEYS);
-            });
-            callers.forEach(Caller::check);
-            assertThat(callers)
-                .allSatisfy((caller) -> assertThat(caller.failures).hasSizeLessThanOrEqualTo(MAX_IN_FLIGHT)
-                    .allSatisfy((failure) -> assertThat(failure).isInstanceOfSatisfying(ChildCallException.class,
-                            (ex) -> assertThat(ex.reason()).isEqualTo(Reason.MEMBER_GONE))));
-            for (int i = 0; i < KEYS; i++) {
-                String key = "k" + i;
-                assertThat(hubs.members().getFirst().template.ask(key, new Entry(key, "last", 1), Long.class)
-                    .get(30, TimeUnit.SECONDS)).isEqualTo(1);
-            }
+        join(this.hubs);
+        join(this.hubs);
+        TestMember victim = join(this.hubs);
+        start(this.hubs);
+        List<Caller> callers = callDuring(this.hubs, 2, () -> {
+            this.hubs.kill(victim);
+            this.hubs.awaitRunning(KEYS);
+        });
+        callers.forEach(Caller::check);
+        assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).hasSizeLessThanOrEqualTo(MAX_IN_FLIGHT)
+            .allSatisfy((failure) -> assertThat(failure).isInstanceOfSatisfying(ChildCallException.class,
+                    (ex) -> assertThat(ex.reason()).isEqualTo(Reason.MEMBER_GONE))));
+        for (int i = 0; i < KEYS; i++) {
+            String key = "k" + i;
+            assertThat(this.hubs.members().getFirst().template.ask(key, new Entry(key, "last", 1), Long.class)
+                .get(30, TimeUnit.SECONDS)).isEqualTo(1);
         }
     }
 
     @Test
     void callsAreBufferedWhileChildrenRestart() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            join(hubs);
-            join(hubs);
-            start(hubs);
-            List<Caller> callers = callDuring(hubs, 2, () -> {
-                for (TestMember member : hubs.members()) {
-                    member.workers.failAll();
-                }
-                await().until(
-                        () -> hubs.members().stream().mapToInt((member) -> member.workers.built()).sum() >= 2 * KEYS);
-                hubs.awaitRunning(KEYS);
-            });
-            callers.forEach(Caller::check);
-            assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).isEmpty());
-        }
+        join(this.hubs);
+        join(this.hubs);
+        start(this.hubs);
+        List<Caller> callers = callDuring(this.hubs, 2, () -> {
+            for (TestMember member : this.hubs.members()) {
+                member.workers.failAll();
+            }
+            await().until(() -> this.hubs.built() >= 2 * KEYS);
+            this.hubs.awaitRunning(KEYS);
+        });
+        callers.forEach(Caller::check);
+        assertThat(callers).allSatisfy((caller) -> assertThat(caller.failures).isEmpty());
     }
 
 }

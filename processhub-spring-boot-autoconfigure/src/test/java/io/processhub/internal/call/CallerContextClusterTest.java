@@ -1,15 +1,13 @@
 package io.processhub.internal.call;
 
-import java.time.Duration;
 import java.util.Locale;
 
 import io.micrometer.context.ContextRegistry;
 import io.micrometer.context.integration.Slf4jThreadLocalAccessor;
-import io.processhub.ChildContext;
-import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -17,11 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.MDC;
 
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,9 +35,7 @@ class CallerContextClusterTest {
             .registerThreadLocalAccessor(new Slf4jThreadLocalAccessor("user"))
             .registerThreadLocalAccessor("tenant", TENANT)
             .registerThreadLocalAccessor("language", LANGUAGE);
-        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
-            .properties("spring.main.web-application-type=none")
-            .start(2)) {
+        try (ClusterTestKit cluster = TestApplications.kit(TestApplications.Plain.class, Listener.class).start(2)) {
             cluster.hub().start(ChildSpec.of("a", Listener.class)).join().orThrow();
             TestMember near = cluster.awaitRunning("a");
             MDC.put("request", "17");
@@ -76,20 +69,8 @@ class CallerContextClusterTest {
         return member.hub().ask("a", "what do you know?", String.class).join();
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
-    @Import(Listener.class)
-    static class Application {
-
-    }
-
     @HubProcess("listener")
-    static class Listener implements ChildProcess<Void>, MessageReceiver<String> {
-
-        @Override
-        public void run(ChildContext<Void> child) throws InterruptedException {
-            child.sleep(Duration.ofDays(1));
-        }
+    static class Listener extends SleepingChild implements MessageReceiver<String> {
 
         @Override
         public Object receive(String message) {

@@ -24,7 +24,6 @@ import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
 import io.processhub.redundancy.Replication.Signal;
 import io.processhub.support.Tally;
-import io.processhub.support.TallyApi;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
@@ -42,33 +41,26 @@ class CallsToReplicasClusterTest {
 
     private final Tally.Behavior behavior = new Tally.Behavior();
 
-    private TestMember join(TestHubs hubs) throws InterruptedException {
-        return hubs.join("tally", (workers) -> new Tally(workers, this.behavior));
-    }
-
     @Test
     void callsGoToActiveReplicaAndToPromotedStandbyAfterCrash() throws Exception {
         Replication standby = new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Signal.NONE);
         try (TestHubs hubs = new TestHubs(standby, new Divergence())) {
-            TestMember first = join(hubs);
-            TestMember second = join(hubs);
-            first.template
-                .startAll(IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("t" + i, "tally", null)).toList())
-                .get(30, TimeUnit.SECONDS)
-                .orThrow();
+            TestMember first = hubs.join(this.behavior);
+            TestMember second = hubs.join(this.behavior);
+            first.startAll("t", "tally", CHILDREN);
             await().until(() -> List.of(first, second)
                 .stream()
                 .allMatch((member) -> member.workers.running().size() == CHILDREN));
             for (int i = 0; i < CHILDREN; i++) {
-                tally(first, i).count();
-                tally(second, i).count();
-                assertThat(tally(first, i).value()).as("both calls reached the same replica").isEqualTo(2);
+                first.tally(i).count();
+                second.tally(i).count();
+                assertThat(first.tally(i).value()).as("both calls reached the same replica").isEqualTo(2);
             }
             assertThat(IntStream.range(0, CHILDREN).mapToObj((i) -> holder(first, i))).contains(second.id());
             hubs.kill(second);
             hubs.awaitMembers(1);
             for (int i = 0; i < CHILDREN; i++) {
-                assertThat(tally(first, i).count()).isGreaterThan(0);
+                assertThat(first.tally(i).count()).isGreaterThan(0);
                 assertThat(holder(first, i)).isEqualTo(first.id());
             }
             assertThat(this.behavior.built.get()).as("no bean was recreated").isEqualTo(2 * CHILDREN);
@@ -161,10 +153,6 @@ class CallsToReplicasClusterTest {
         Map<MemberId, Role> roles = new HashMap<>();
         answers.forEach((member, answer) -> roles.put(member, answer.join()));
         return roles;
-    }
-
-    private static TallyApi tally(TestMember member, int number) {
-        return member.template.client(TallyApi.class, "t" + number);
     }
 
     private static MemberId holder(TestMember member, int number) {

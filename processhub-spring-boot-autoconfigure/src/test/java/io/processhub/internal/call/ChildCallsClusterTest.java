@@ -6,13 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import io.processhub.CallTimeout;
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
-import io.processhub.ChildSpec;
 import io.processhub.HubNotRunningException;
 import io.processhub.RestartPolicy;
 import io.processhub.support.Ledger;
@@ -58,7 +56,7 @@ class ChildCallsClusterTest {
                 .withBean("polite", (workers) -> new Ledger.InterruptRestoring(workers, BOOK, POLITELY_CALLED))
                 .withBean("parallel", (workers) -> new Ledger.Parallel(workers, BOOK)));
         }
-        start(IntStream.range(0, 20).mapToObj((i) -> ChildSpec.of("k" + i, "ledger", null)).toList());
+        caller().startAll("k", "ledger", 20);
         HUBS.awaitRunning(20);
     }
 
@@ -66,10 +64,6 @@ class ChildCallsClusterTest {
     static void close() {
         READY.complete(null);
         HUBS.close();
-    }
-
-    private static void start(List<ChildSpec> specs) throws Exception {
-        caller().template.startAll(specs).get(30, TimeUnit.SECONDS).orThrow();
     }
 
     private static TestMember caller() {
@@ -165,7 +159,7 @@ class ChildCallsClusterTest {
         ChildCallException ex = failure(caller().template.tell("nobody", "hello"));
         assertThat(ex.reason()).isEqualTo(Reason.UNKNOWN_CHILD);
         assertThat(ex).hasMessage("child 'nobody': there is no such child");
-        start(List.of(ChildSpec.of("stopped", "ledger", null)));
+        caller().start("stopped", "ledger");
         caller().template.stop("stopped").get(30, TimeUnit.SECONDS).orThrow();
         assertThat(failure(HUBS.members().getLast().template.tell("stopped", new Entry("stopped", "c", 1))).reason())
             .isEqualTo(Reason.UNKNOWN_CHILD);
@@ -173,7 +167,7 @@ class ChildCallsClusterTest {
 
     @Test
     void stopLetsCallFinishEvenIfChildRestoresInterruptFlag() throws Exception {
-        start(List.of(ChildSpec.of("polite", "polite", null)));
+        caller().start("polite", "polite");
         CompletableFuture<Integer> call = caller().template.client(LedgerApi.class, "polite").measureConcurrency();
         POLITELY_CALLED.get(30, TimeUnit.SECONDS);
         caller().template.stop("polite").get(30, TimeUnit.SECONDS).orThrow();
@@ -196,7 +190,7 @@ class ChildCallsClusterTest {
 
     @Test
     void unsupportedCallFailsAndNamesWhatIsMissing() throws Exception {
-        start(List.of(ChildSpec.of("mute", "idle", null)));
+        caller().start("mute", "idle");
         ChildCallException ex = failure(caller().template.tell("mute", "hello"));
         assertThat(ex.reason()).isEqualTo(Reason.NOT_SUPPORTED);
         assertThat(ex).hasMessageContaining("does not implement MessageReceiver");
@@ -211,7 +205,7 @@ class ChildCallsClusterTest {
 
     @Test
     void callToParkedChildFailsWithItsError() throws Exception {
-        start(List.of(ChildSpec.of("doomed", "doomed", null)));
+        caller().start("doomed", "doomed");
         await().untilAsserted(() -> assertThat(failure(caller().template.tell("doomed", "hello")))
             .hasMessageContaining("IllegalStateException: never")
             .satisfies((ex) -> assertThat(ex.reason()).isEqualTo(Reason.PARKED)));
@@ -219,7 +213,7 @@ class ChildCallsClusterTest {
 
     @Test
     void callsToAChildThatIsStillBeingBuiltWait() throws Exception {
-        start(List.of(ChildSpec.of("slow", "slow", null)));
+        caller().start("slow", "slow");
         CompletableFuture<Void> answer = caller().template.tell("slow", "hello");
         assertThat(answer).isNotDone();
         READY.complete(null);
@@ -228,7 +222,7 @@ class ChildCallsClusterTest {
 
     @Test
     void callsToOneChildRunOneAtATimeUnlessItIsConcurrent() throws Exception {
-        start(List.of(ChildSpec.of("parallel", "parallel", null)));
+        caller().start("parallel", "parallel");
         await().until(() -> HUBS.members().stream().allMatch((member) -> member.template.find("parallel").isPresent()));
         assertThat(crowd("k1")).isEqualTo(1);
         assertThat(crowd("parallel")).isGreaterThan(1);

@@ -19,11 +19,10 @@ import io.processhub.HubProcess;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.MessageReceiver;
-import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +30,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-import org.springframework.context.annotation.Import;
 import org.springframework.core.NestedExceptionUtils;
 
 import static java.util.function.Predicate.not;
@@ -52,11 +50,12 @@ class DeadlockClusterTest {
 
     private static final CyclicBarrier bothBusy = new CyclicBarrier(2);
 
+    @AutoClose
     private static ClusterTestKit cluster;
 
     @BeforeAll
     static void start() {
-        cluster = TestApplications.kit(Application.class).properties("spring.main.web-application-type=none").start(2);
+        cluster = TestApplications.kit(TestApplications.Plain.class, Relay.class, ConcurrentRelay.class).start(2);
         cluster.hub()
             .startAll(Stream.of("a", "b", "c").map((id) -> ChildSpec.of(id, Relay.class, "")).toList())
             .join()
@@ -75,11 +74,6 @@ class DeadlockClusterTest {
                             .orElseThrow())
                 .join();
         }
-    }
-
-    @AfterAll
-    static void close() {
-        cluster.close();
     }
 
     @BeforeEach
@@ -227,12 +221,6 @@ class DeadlockClusterTest {
         ConcurrentRelay(ProcessHubTemplate hub, ChildContext<String> child) {
             super(hub, child);
         }
-
-    }
-
-    @PlainApplication
-    @Import({ Relay.class, ConcurrentRelay.class })
-    static class Application {
 
     }
 

@@ -9,16 +9,14 @@ import io.processhub.ChildError;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
-import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-
-import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -30,20 +28,16 @@ class MessageSizeClusterTest {
 
     private static final String LARGE = "ü".repeat(1_500);
 
+    @AutoClose
     private static ClusterTestKit cluster;
 
     @BeforeAll
     static void start() {
-        cluster = TestApplications.kit(Application.class)
-            .properties("spring.main.web-application-type=none", "processhub.max-message-size=2KB")
+        cluster = TestApplications.kit(TestApplications.Plain.class, Echo.class, Named.class)
+            .properties("processhub.max-message-size=2KB")
             .start(2);
         cluster.hub().start(ChildSpec.of("echo", Echo.class)).join().orThrow();
         cluster.awaitRunning("echo");
-    }
-
-    @AfterAll
-    static void close() {
-        cluster.close();
     }
 
     @Test
@@ -94,12 +88,6 @@ class MessageSizeClusterTest {
         hub.start(ChildSpec.of("small", Named.class, new Named.Args("small"))).join().orThrow();
     }
 
-    @PlainApplication
-    @Import({ Echo.class, Named.class })
-    static class Application {
-
-    }
-
     interface EchoApi {
 
         int count(List<String> lines);
@@ -114,12 +102,7 @@ class MessageSizeClusterTest {
 
     /** Returns replies of the requested size. */
     @HubProcess("echo")
-    static class Echo implements ChildProcess<Void>, EchoApi {
-
-        @Override
-        public void run(ChildContext<Void> child) throws InterruptedException {
-            child.sleep(Duration.ofDays(1));
-        }
+    static class Echo extends SleepingChild implements EchoApi {
 
         @Override
         public int count(List<String> lines) {

@@ -13,14 +13,13 @@ import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
-import io.processhub.ChildSpec;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +34,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
  */
 class PolymorphicMessagesClusterTest {
 
+    @AutoClose
     private static final TestHubs HUBS = new TestHubs();
 
     private static final List<String> IDS = IntStream.range(0, 40).mapToObj((i) -> "c" + i).toList();
@@ -114,15 +114,8 @@ class PolymorphicMessagesClusterTest {
         for (int i = 0; i < 2; i++) {
             HUBS.join("clerk", (workers) -> new Clerk(workers));
         }
-        hub().startAll(IDS.stream().map((id) -> ChildSpec.of(id, "clerk", null)).toList())
-            .get(30, TimeUnit.SECONDS)
-            .orThrow();
+        HUBS.members().getFirst().startAll("c", "clerk", IDS.size());
         assertThat(new HashSet<>(HUBS.awaitRunning(IDS.size()).values())).as("on both members").hasSize(2);
-    }
-
-    @AfterAll
-    static void close() {
-        HUBS.close();
     }
 
     private static ProcessHubTemplate hub() {

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildContext;
-import io.processhub.ChildProcess;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
@@ -15,8 +14,10 @@ import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,58 +37,55 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class StartupAndShutdownCallsClusterTest {
 
+    @AutoClose
+    private final TestApplications applications = new TestApplications();
+
     /**
      * Simulates a web server that completes in-flight requests during a graceful
      * shutdown.
      */
     @Test
     void childrenCanBeCalledDuringGracefulShutdown() {
-        try (TestApplications applications = new TestApplications()) {
-            ConfigurableApplicationContext first = applications.start(Serving.class);
-            ProcessHubTemplate other = applications.start(Asking.class).getBean(ProcessHubTemplate.class);
-            await().until(() -> first.getBean(ProcessHubTemplate.class).find("a").isPresent());
-            Serving serving = first.getBean(Serving.class);
-            first.close();
-            assertThat(serving.replies).containsExactly("yes");
-            assertThat(other.ask("a", "and now?", String.class).join()).isEqualTo("yes");
-        }
+        ConfigurableApplicationContext first = this.applications.start(Serving.class);
+        ProcessHubTemplate other = this.applications.startHub(Asking.class);
+        await().until(() -> first.getBean(ProcessHubTemplate.class).find("a").isPresent());
+        Serving serving = first.getBean(Serving.class);
+        first.close();
+        assertThat(serving.replies).containsExactly("yes");
+        assertThat(other.ask("a", "and now?", String.class).join()).isEqualTo("yes");
     }
 
     @Test
     void callFailsImmediatelyWhenLastMemberShutsDown() {
-        try (TestApplications applications = new TestApplications()) {
-            ConfigurableApplicationContext only = applications.start(Serving.class);
-            only.getBean(ProcessHubTemplate.class).start(ChildSpec.of("a", Listener.class)).join().orThrow();
-            Serving serving = only.getBean(Serving.class);
-            only.close();
-            assertThat(serving.replies).containsExactly("no");
-        }
+        ConfigurableApplicationContext only = this.applications.start(Serving.class);
+        only.getBean(ProcessHubTemplate.class).start(ChildSpec.of("a", Listener.class)).join().orThrow();
+        Serving serving = only.getBean(Serving.class);
+        only.close();
+        assertThat(serving.replies).containsExactly("no");
     }
 
     @Test
     void waitingCallFailsAsSoonAsTheLastMemberBeginsToLeave() {
-        try (TestApplications applications = new TestApplications()) {
-            ProcessHubTemplate hub = applications
-                .start(Failing.class, "processhub.restart.backoff.initial=1h", "processhub.restart.backoff.max=1h")
-                .getBean(ProcessHubTemplate.class);
-            hub.start(ChildSpec.of("a", Crashing.class)).join();
-            await().until(() -> hub.find("a")
-                .flatMap(ChildRecord::active)
-                .filter((claim) -> claim.state() == Claim.State.RESTARTING)
-                .isPresent());
-            CompletableFuture<String> reply = hub.ask("a", "still there?", String.class, Duration.ofHours(1));
-            hub.drain().join();
-            await().until(reply::isDone);
-            assertThatThrownBy(reply::join).hasCauseInstanceOf(HubNotRunningException.class);
-        }
+        ProcessHubTemplate hub = applications
+            .start(List.of(TestApplications.Plain.class, Crashing.class), "processhub.restart.backoff.initial=1h",
+                    "processhub.restart.backoff.max=1h")
+            .getBean(ProcessHubTemplate.class);
+        hub.start(ChildSpec.of("a", Crashing.class)).join();
+        await().until(() -> hub.find("a")
+            .flatMap(ChildRecord::active)
+            .filter((claim) -> claim.state() == Claim.State.RESTARTING)
+            .isPresent());
+        CompletableFuture<String> reply = hub.ask("a", "still there?", String.class, Duration.ofHours(1));
+        hub.drain().join();
+        await().until(reply::isDone);
+        assertThatThrownBy(reply::join).hasCauseInstanceOf(HubNotRunningException.class);
     }
 
     @Test
     void hubKeepsRunningWhenChildContextCloses() {
-        try (ConfigurableApplicationContext parent = TestApplications.run(new SpringApplicationBuilder(Asking.class),
-                new TestCluster().properties())) {
+        try (ConfigurableApplicationContext parent = new TestApplications().start(Asking.class)) {
             TestApplications
-                .run(new SpringApplicationBuilder(ChildApplication.class).parent(parent),
+                .run(new SpringApplicationBuilder(TestApplications.Plain.class).parent(parent),
                         new TestCluster().properties("processhub.hubs.prices.restart.mode=transient"))
                 .close();
             assertThat(parent.getBean(ProcessHubTemplate.class).ask("a", "still there?", String.class).join())
@@ -97,21 +95,12 @@ class StartupAndShutdownCallsClusterTest {
 
     @Test
     void blockingRunnerDelaysChildrenOnlyUntilStartupTimeout() {
-        try (TestApplications applications = new TestApplications()) {
-            applications.start(Waiting.class, "processhub.startup-timeout=100ms", "processhub.children[0].id=listener",
-                    "processhub.children[0].type=listener");
-        }
+        this.applications.start(Waiting.class, "processhub.startup-timeout=100ms", "processhub.children[0].id=listener",
+                "processhub.children[0].type=listener");
     }
 
     @HubProcess("listener")
-    static class Listener implements ChildProcess<Void>, MessageReceiver<String> {
-
-        @Override
-        public void run(ChildContext<Void> child) throws Exception {
-            while (child.isActive()) {
-                child.sleep(Duration.ofHours(1));
-            }
-        }
+    static class Listener extends SleepingChild implements MessageReceiver<String> {
 
         @Override
         public Object receive(String message) {
@@ -187,17 +176,6 @@ class StartupAndShutdownCallsClusterTest {
         public void run(ChildContext<Void> child) {
             throw new IllegalStateException("simulated failure");
         }
-
-    }
-
-    @PlainApplication
-    @Import(Crashing.class)
-    static class Failing {
-
-    }
-
-    @PlainApplication
-    static class ChildApplication {
 
     }
 

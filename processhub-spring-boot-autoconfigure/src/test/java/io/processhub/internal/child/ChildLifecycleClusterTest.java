@@ -1,6 +1,5 @@
 package io.processhub.internal.child;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -14,19 +13,18 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
-import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
 import io.processhub.StartResult;
+import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -35,6 +33,7 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class ChildLifecycleClusterTest {
 
+    @AutoClose
     private static final TestApplications APPLICATIONS = new TestApplications();
 
     private static final StartOptions UNTIL_BUILT = StartOptions.defaults().awaitBuilt(true).logFailures(false);
@@ -43,12 +42,10 @@ class ChildLifecycleClusterTest {
 
     @BeforeAll
     static void start() {
-        hub = APPLICATIONS.start(Application.class).getBean(ProcessHubTemplate.class);
-    }
-
-    @AfterAll
-    static void close() {
-        APPLICATIONS.close();
+        hub = APPLICATIONS
+            .start(List.of(TestApplications.Plain.class, SlowInitializer.class, ContextInConstructor.class,
+                    Broken.class, ReturnsImmediately.class, FailsTwice.class))
+            .getBean(ProcessHubTemplate.class);
     }
 
     private static Claim claim(String id) {
@@ -125,22 +122,16 @@ class ChildLifecycleClusterTest {
         assertThat(claim("clumsy").state()).isEqualTo(Claim.State.RUNNING);
     }
 
-    private static void idle(ChildContext<?> child) throws InterruptedException {
-        while (child.isActive()) {
-            child.sleep(Duration.ofHours(1));
-        }
-    }
-
     @HubProcess("beginner")
-    static class SlowInitializer implements ChildProcess<Void>, MessageReceiver<String> {
+    static class SlowInitializer extends SleepingChild implements MessageReceiver<String> {
 
         private volatile String name = "nobody";
 
         @Override
-        public void run(ChildContext<Void> child) throws Exception {
+        public void run(ChildContext<Void> child) throws InterruptedException {
             Thread.sleep(50);
             this.name = child.key().value();
-            idle(child);
+            super.run(child);
         }
 
         @Override
@@ -151,7 +142,7 @@ class ChildLifecycleClusterTest {
     }
 
     @HubProcess("informed")
-    static class ContextInConstructor implements ChildProcess<Void>, MessageReceiver<String> {
+    static class ContextInConstructor extends SleepingChild implements MessageReceiver<String> {
 
         private final String name;
 
@@ -163,11 +154,6 @@ class ChildLifecycleClusterTest {
         }
 
         @Override
-        public void run(ChildContext<Void> child) throws Exception {
-            idle(this.child);
-        }
-
-        @Override
         public Object receive(String message) {
             return this.name + " under epoch " + this.child.epoch();
         }
@@ -175,14 +161,10 @@ class ChildLifecycleClusterTest {
     }
 
     @HubProcess("broken")
-    static class Broken implements ChildProcess<Void> {
+    static class Broken extends SleepingChild {
 
         Broken() {
             throw new IllegalStateException("no such market");
-        }
-
-        @Override
-        public void run(ChildContext<Void> child) {
         }
 
     }
@@ -197,24 +179,17 @@ class ChildLifecycleClusterTest {
     }
 
     @HubProcess("clumsy")
-    static class FailsTwice implements ChildProcess<Void> {
+    static class FailsTwice extends SleepingChild {
 
         private static final AtomicInteger STARTS = new AtomicInteger();
 
         @Override
-        public void run(ChildContext<Void> child) throws Exception {
+        public void run(ChildContext<Void> child) throws InterruptedException {
             if (STARTS.incrementAndGet() < 3) {
                 throw new IllegalStateException("stumbled");
             }
-            idle(child);
+            super.run(child);
         }
-
-    }
-
-    @PlainApplication
-    @Import({ SlowInitializer.class, ContextInConstructor.class, Broken.class, ReturnsImmediately.class,
-            FailsTwice.class })
-    static class Application {
 
     }
 

@@ -2,11 +2,9 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
-import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
 import io.processhub.RestartPolicy;
@@ -36,9 +34,7 @@ class ManualRestartClusterTest {
         try (TestHubs hubs = new TestHubs(TWICE)) {
             TestMember one = hubs.join(this::workers);
             TestMember other = hubs.join(this::workers);
-            one.template.startAll(NAMES.stream().map((id) -> ChildSpec.of(id, "mendable", null)).toList())
-                .get(60, TimeUnit.SECONDS)
-                .orThrow();
+            one.startAll("m", "mendable", NAMES.size());
             NAMES.forEach((id) -> awaitState(other, id, Claim.State.FAILED, 3));
             NAMES.forEach(other.template::restart);
             NAMES.forEach((id) -> awaitState(one, id, Claim.State.FAILED, 6));
@@ -55,7 +51,7 @@ class ManualRestartClusterTest {
     void aRunningChildIsStoppedFirst() throws Exception {
         try (TestHubs hubs = new TestHubs(TWICE)) {
             TestMember member = hubs.join();
-            member.template.start(ChildSpec.of("c", "idle", null)).get(60, TimeUnit.SECONDS).orThrow();
+            member.start("c", "idle");
             awaitState(member, "c", Claim.State.RUNNING, 1);
             long epoch = member.template.find("c").orElseThrow().epoch();
             for (int incarnation = 2; incarnation < 8; incarnation++) {

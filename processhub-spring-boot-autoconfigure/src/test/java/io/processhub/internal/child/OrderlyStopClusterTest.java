@@ -34,7 +34,7 @@ import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +59,7 @@ class OrderlyStopClusterTest {
 
     private static final Map<String, Script> scripts = new ConcurrentHashMap<>();
 
+    @AutoClose
     private static final TestApplications shared = new TestApplications();
 
     private static ConfigurableApplicationContext context;
@@ -69,11 +70,6 @@ class OrderlyStopClusterTest {
     static void startMember() {
         context = shared.start(Application.class);
         hub = context.getBean(ProcessHubTemplate.class);
-    }
-
-    @AfterAll
-    static void stopMember() {
-        shared.close();
     }
 
     @ParameterizedTest
@@ -257,9 +253,8 @@ class OrderlyStopClusterTest {
     @Tag("extended")
     void theRestartAfterABlockedCallInterruptsIoAtOnce() throws Exception {
         try (TestApplications members = new TestApplications(); Server server = new Server()) {
-            ProcessHubTemplate member = members
-                .start(Application.class, "processhub.calls.blocked-after=100ms", "processhub.calls.on-blocked=restart")
-                .getBean(ProcessHubTemplate.class);
+            ProcessHubTemplate member = members.startHub(Application.class, "processhub.calls.blocked-after=100ms",
+                    "processhub.calls.on-blocked=restart");
             Script script = start(member, "blocked", Duration.ofHours(1), (_) -> server.request());
             script.calls.add((_) -> new CountDownLatch(1).await());
             member.ask("blocked", "go", String.class);

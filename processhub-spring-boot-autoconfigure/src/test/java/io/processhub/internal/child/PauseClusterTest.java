@@ -37,7 +37,6 @@ import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleStats;
 import io.processhub.internal.schedule.ScheduleStatus;
 import io.processhub.support.TestApplications;
-import io.processhub.support.TestCluster;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
 import io.processhub.test.TestMember;
@@ -45,8 +44,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -214,10 +211,7 @@ class PauseClusterTest {
     void schedulesAndAlarmsWaitForTheResumeAndEntitiesAreRejected() {
         TestClock clock = new TestClock(Instant.parse("2030-01-01T00:00:00Z"));
         Application.WANTED.set(List.of());
-        try (ClusterTestKit cluster = TestApplications.kit(Application.class, Timed.class)
-            .properties("spring.main.web-application-type=none")
-            .clock(clock)
-            .start(1)) {
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class, Timed.class).clock(clock).start(1)) {
             ProcessHubTemplate hub = cluster.hub();
             Timed timed = cluster.members().getFirst().bean(Timed.class);
             hub.startAll(List.of(ChildSpec.of("paused", "sleeper", null), ChildSpec.of("control", "sleeper", null)))
@@ -250,16 +244,12 @@ class PauseClusterTest {
 
     private static ClusterTestKit kit(String... properties) {
         Application.WANTED.set(List.of());
-        return TestApplications.kit(Application.class)
-            .properties("spring.main.web-application-type=none")
-            .properties(properties);
+        return TestApplications.kit(Application.class).properties(properties);
     }
 
     private static ConfigurableApplicationContext start(String... properties) {
         Application.WANTED.set(List.of());
-        return new SpringApplicationBuilder(Application.class, DataSourceAutoConfiguration.class)
-            .web(WebApplicationType.NONE)
-            .run(Stream.of(new TestCluster().properties(properties)).map("--"::concat).toArray(String[]::new));
+        return new TestApplications().start(List.of(Application.class, DataSourceAutoConfiguration.class), properties);
     }
 
     private static ChildSpec counter(String id) {

@@ -16,11 +16,9 @@ import io.processhub.HookRegistry;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -34,12 +32,7 @@ import static org.awaitility.Awaitility.await;
 /** Tests hooks, event listeners and customizers that are defined as beans. */
 class HookContextClusterTest {
 
-    private final TestCluster cluster = new TestCluster();
-
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
-        .withPropertyValues(this.cluster.properties("processhub.cluster.join.mode=single"))
-        .withUserConfiguration(Application.class);
+    private final ApplicationContextRunner runner = TestApplications.runner().withUserConfiguration(Application.class);
 
     @Test
     void hookBeansAndListenersReceiveChildEvents() {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -55,12 +55,8 @@ class CheckpointClusterTest {
         this.hubs.close();
     }
 
-    private TestMember join() throws InterruptedException {
-        return this.hubs.join("tally", (workers) -> new Tally(workers, this.behavior));
-    }
-
-    private static TallyApi start(TestMember member, String key) throws Exception {
-        member.template.start(ChildSpec.of(key, "tally", null)).get(30, TimeUnit.SECONDS).orThrow();
+    private static TallyApi start(TestMember member, String key) {
+        member.start(key, "tally");
         return member.template.client(TallyApi.class, key);
     }
 
@@ -89,8 +85,8 @@ class CheckpointClusterTest {
 
     @Test
     void aTakeoverBeginsWithTheNewestCheckpoint() throws Exception {
-        TestMember first = join();
-        TestMember second = join();
+        TestMember first = this.hubs.join(this.behavior);
+        TestMember second = this.hubs.join(this.behavior);
         List<String> keys = IntStream.range(0, 40).mapToObj((i) -> "t" + i).toList();
         for (String key : keys) {
             TallyApi tally = start(first, key);
@@ -113,16 +109,12 @@ class CheckpointClusterTest {
         }
     }
 
-    private static <T> T resultOf(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
-    }
-
     /** Return each child's count as currently saved in the store. */
     private static List<Long> counts(TestMember member, List<String> keys) throws Exception {
         HazelcastStateStore store = new HazelcastStateStore(member.instance, "test");
         List<Long> counts = new ArrayList<>();
         for (String key : keys) {
-            byte[] bytes = resultOf(store.open(new StateClaim(ChildKey.of(key), 0, 0))).bytes();
+            byte[] bytes = get(store.open(new StateClaim(ChildKey.of(key), 0, 0))).bytes();
             counts.add((bytes == null) ? 0
                     : ((Tally.Count) new JsonStateSerializer().deserialize(bytes, Tally.Count.class)).count());
         }
@@ -131,13 +123,13 @@ class CheckpointClusterTest {
 
     @Test
     void lateCheckpointOfReplacedInstanceIsRejectedAndFencesIt() throws Exception {
-        TestMember member = join();
+        TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = startAndCheckpointOne(member, "z");
         awaitAllWritten(member);
         ChildRecord row = member.template.find("z").orElseThrow();
         StateStore store = new HazelcastStateStore(member.instance, "test");
         StateClaim successor = new StateClaim(row.key(), row.startId(), row.epoch() + 1);
-        StoredState taken = resultOf(store.open(successor)).state();
+        StoredState taken = get(store.open(successor)).state();
         assertThat(taken.bytes()).isNotNull();
         ChildContext<?> zombie = running(member, "z");
         assertThat(zombie.isActive()).isTrue();
@@ -151,13 +143,13 @@ class CheckpointClusterTest {
     /** This can happen after a partition, when the registry has lost the newer claim. */
     @Test
     void childResumesWithHigherEpochWhenStoredStateIsNewerThanItsClaim() throws Exception {
-        TestMember member = join();
+        TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = startAndCheckpointOne(member, "z");
         awaitAllWritten(member);
         ChildRecord row = member.template.find("z").orElseThrow();
         StateStore store = new HazelcastStateStore(member.instance, "test");
         StateClaim forgotten = new StateClaim(row.key(), row.startId(), row.epoch() + 5_000);
-        resultOf(store.open(forgotten));
+        get(store.open(forgotten));
         failAll(member);
         await().until(() -> member.template.find("z").orElseThrow().epoch() > forgotten.epoch()
                 && member.workers.running().containsKey(row.key()));
@@ -169,8 +161,8 @@ class CheckpointClusterTest {
 
     @Test
     void stopDeletesStateSoNextStartIsFresh() throws Exception {
-        TestMember member = join();
-        join();
+        TestMember member = this.hubs.join(this.behavior);
+        this.hubs.join(this.behavior);
         startAndCheckpointOne(member, "s");
         await().until(() -> counts(member, List.of("s")).equals(List.of(1L)));
         member.template.stop("s").get(30, TimeUnit.SECONDS).orThrow();
@@ -180,17 +172,17 @@ class CheckpointClusterTest {
 
     @Test
     void leftoverStateOfEarlierStartIsNotInherited() throws Exception {
-        TestMember member = join();
+        TestMember member = this.hubs.join(this.behavior);
         StateStore store = new HazelcastStateStore(member.instance, "test");
-        resultOf(store.save(new StateClaim(ChildKey.of("s"), 4711, 1), 1,
+        get(store.save(new StateClaim(ChildKey.of("s"), 4711, 1), 1,
                 "{\"count\":99}".getBytes(StandardCharsets.UTF_8)));
         assertThat(start(member, "s").value()).isZero();
     }
 
     @Test
     void aLastCheckpointIsWrittenBeforeAStoppedChildMoves() throws Exception {
-        TestMember first = join();
-        TestMember second = join();
+        TestMember first = this.hubs.join(this.behavior);
+        TestMember second = this.hubs.join(this.behavior);
         for (int i = 0; i < 40; i++) {
             TallyApi tally = start(first, "m" + i);
             tally.count();
@@ -206,7 +198,7 @@ class CheckpointClusterTest {
 
     @Test
     void invalidCheckpointIsRejectedAndLastGoodOneIsRetained() throws Exception {
-        TestMember member = join();
+        TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = startAndCheckpointOne(member, "a");
         assertThat(tally.checkpointLarge(2_000_000))
             .matches("state of child 'a': the serialized state is too large: 20000\\d\\d bytes"
@@ -231,7 +223,7 @@ class CheckpointClusterTest {
             }
             Thread.sleep(Long.MAX_VALUE);
         }));
-        member.template.start(ChildSpec.of("a", "stateless", null)).get(30, TimeUnit.SECONDS).orThrow();
+        member.start("a", "stateless");
         assertThat(heard.get(30, TimeUnit.SECONDS)).isEqualTo(
                 "state of child 'a': cannot be saved, because the child does not implement io.processhub.Handover");
         assertThat(member.instance.getMap(HazelcastConfigs.statesName("test")).isEmpty()).isTrue();
@@ -239,7 +231,7 @@ class CheckpointClusterTest {
 
     @Test
     void rapidCheckpointsAreCoalescedAndNewestIsWritten() throws Exception {
-        TestMember member = join();
+        TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = start(member, "busy");
         ChildContext<?> child = running(member, "busy");
         for (int i = 1; i <= 20_000; i++) {
@@ -259,7 +251,7 @@ class CheckpointClusterTest {
         MemoryStateStore slow = new MemoryStateStore();
         this.hubs.withStateSettings(
                 (store) -> new StateSettings(slow, new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT));
-        TestMember member = join();
+        TestMember member = this.hubs.join(this.behavior);
         for (int i = 0; i < 100; i++) {
             start(member, "t" + i);
         }
@@ -267,8 +259,8 @@ class CheckpointClusterTest {
         slow.hold();
         member.workers.running().values().forEach((child) -> child.checkpoint(new Tally.Count(3, null)));
         start(member, "waits");
-        List<ChildSpec> others = IntStream.range(0, 100).mapToObj((i) -> ChildSpec.of("o" + i, "idle", null)).toList();
-        member.template.startAll(others).get(30, TimeUnit.SECONDS).orThrow();
+        List<ChildSpec> others = TestHubs.specs("o", "idle", 100);
+        member.startAll(others);
         await().until(() -> member.workers.running().size() == 200);
         member.template.stopAll(others.stream().map((spec) -> spec.key().value()).toList())
             .get(30, TimeUnit.SECONDS)
@@ -284,7 +276,7 @@ class CheckpointClusterTest {
         MemoryStateStore failing = new MemoryStateStore();
         this.hubs.withStateSettings((store) -> new StateSettings(failing, new JsonStateSerializer(), 1000,
                 new HandoverSettings(Duration.ofMillis(50), HandoverSettings.OnFailure.STAY)));
-        TestMember member = join();
+        TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = start(member, "a");
         tally.count();
         failing.fail(true);

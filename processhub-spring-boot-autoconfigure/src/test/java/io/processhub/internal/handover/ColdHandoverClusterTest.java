@@ -15,6 +15,8 @@ import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
@@ -50,24 +52,15 @@ class ColdHandoverClusterTest {
         assertThat(cluster.awaitRunning(id)).isSameAs(holder);
     }
 
-    @Test
     @Tag("extended")
-    void childMovesWithoutItsStateIfConfigured() {
-        try (ClusterTestKit cluster = start("processhub.migration.cold-swap.handover=true",
-                "processhub.migration.hot-swap.on-handover-failure=move-without-state")) {
+    @ParameterizedTest
+    @CsvSource({
+            "EXPORT_FAILS, processhub.migration.cold-swap.handover=true processhub.migration.hot-swap.on-handover-failure=move-without-state",
+            "NOT_READY, processhub.migration.strategy=cold-swap" })
+    void childMovesWithoutItsStateByDefaultOrIfConfiguredForAFailedExport(Behavior behavior, String properties) {
+        try (ClusterTestKit cluster = start(properties.split(" "))) {
             CounterApi counter = counter(cluster, "a");
-            counter.behave(Behavior.EXPORT_FAILS);
-            move(cluster);
-            assertThat(counter.increment()).isEqualTo(1);
-        }
-    }
-
-    @Tag("extended")
-    @Test
-    void stateIsNotHandedOverByDefault() {
-        try (ClusterTestKit cluster = start()) {
-            CounterApi counter = counter(cluster, "a");
-            counter.behave(Behavior.NOT_READY);
+            counter.behave(behavior);
             move(cluster);
             assertThat(counter.increment()).isEqualTo(1);
         }
@@ -75,7 +68,7 @@ class ColdHandoverClusterTest {
 
     private static ClusterTestKit start(String... properties) {
         return TestApplications.kit(Application.class)
-            .properties("spring.main.web-application-type=none")
+
             .properties(properties)
             .start(2);
     }

@@ -2,19 +2,15 @@ package io.processhub.internal.handover;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
-import io.processhub.ChildRecord;
-import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.ChildrenMigrated;
@@ -69,55 +65,33 @@ class HandoverClusterTest {
                 StateSettings.DEFAULT_MAX_STATE_SIZE, new HandoverSettings(wait, onFailure)));
     }
 
-    private TestMember join(Tally.Behavior habits) throws InterruptedException {
-        return this.hubs.join("tally", (workers) -> new Tally(workers, habits));
-    }
-
     /** Start one member whose children have counted to different numbers. */
     private TestMember counting() throws Exception {
-        TestMember member = join(this.behavior);
-        member.template
-            .startAll(IntStream.range(0, CHILDREN)
-                .mapToObj((i) -> ChildSpec.of("t" + i, "tally", null).metadata("number", "" + i))
-                .toList())
-            .get(30, TimeUnit.SECONDS)
-            .orThrow();
+        TestMember member = this.hubs.join(this.behavior);
+        member.startAll(TestHubs.specs("t", "tally", CHILDREN)
+            .stream()
+            .map((spec) -> spec.metadata("id", spec.key().value()))
+            .toList());
         for (int i = 0; i < CHILDREN; i++) {
             for (int n = 0; n < i; n++) {
-                tally(member, i).count();
+                member.tally(i).count();
             }
         }
         return member;
     }
 
-    private static TallyApi tally(TestMember member, int number) {
-        return member.template.client(TallyApi.class, "t" + number);
-    }
-
     private static List<Long> counts(TestMember member) {
-        List<Long> counts = new ArrayList<>();
-        for (int i = 0; i < CHILDREN; i++) {
-            counts.add(tally(member, i).value());
-        }
-        return counts;
+        return IntStream.range(0, CHILDREN).mapToObj((i) -> member.tally(i).value()).toList();
     }
 
     private static List<Long> zeroTo(int end) {
         return IntStream.range(0, end).mapToObj((i) -> (long) i).toList();
     }
 
-    private static List<HandoverDelivered> handovers(TestMember member) {
-        return events(member, HandoverDelivered.class);
-    }
-
-    private static <E extends ProcessHubEvent> List<E> events(TestMember member, Class<E> type) {
-        return member.events.stream().filter(type::isInstance).map(type::cast).toList();
-    }
-
     @Test
     void migratedChildrenKeepTheirStateAndUsePrewarmedBeans() throws Exception {
         TestMember first = counting();
-        TestMember second = join(this.targetBehavior);
+        TestMember second = this.hubs.join(this.targetBehavior);
         await().until(() -> second.workers.running().size() > 3);
         await().until(() -> !first.template.isLocked());
         Map<ChildKey, ?> after = this.hubs.awaitRunning(CHILDREN);
@@ -125,17 +99,16 @@ class HandoverClusterTest {
         assertThat(counts(second)).isEqualTo(zeroTo(CHILDREN));
         int moved = second.workers.running().size();
         await().untilAsserted(() -> {
-            assertThat(handovers(first)).hasSize(moved)
+            assertThat(first.events(HandoverDelivered.class)).hasSize(moved)
                 .allSatisfy((event) -> assertThat(event.outcome()).isEqualTo(HandoverOutcome.DELIVERED))
                 .allSatisfy((event) -> assertThat(event.reason()).isNull());
             assertThat(this.targetBehavior.built.get()).isEqualTo(moved);
             assertThat(first.workers.destroyed()).isEqualTo(moved);
-            assertThat(Stream.of(first, second).flatMap((member) -> events(member, ChildrenMigrated.class).stream()))
-                .flatMap(ChildrenMigrated::keys)
+            assertThat(this.hubs.events(ChildrenMigrated.class)).flatMap(ChildrenMigrated::keys)
                 .containsAll(second.workers.running().keySet());
         });
         assertThat(second.template.children())
-            .allMatch((row) -> row.key().value().equals("t" + row.spec().metadata().get("number")));
+            .allMatch((row) -> row.key().value().equals(row.spec().metadata().get("id")));
         this.hubs.leave(second);
         this.hubs.awaitRunning(CHILDREN);
         assertThat(second.events).hasAtLeastOneElementOfType(ProcessHubEvent.HubStopping.class)
@@ -150,14 +123,14 @@ class HandoverClusterTest {
         List<CompletableFuture<?>> callers = new ArrayList<>();
         int calls = 200;
         for (int i = 0; i < CHILDREN; i++) {
-            TallyApi tally = tally(first, i);
+            TallyApi tally = first.tally(i);
             callers.add(CompletableFuture.runAsync(() -> {
                 for (int n = 0; n < calls; n++) {
                     tally.count();
                 }
             }, Thread::startVirtualThread));
         }
-        TestMember second = join(this.targetBehavior);
+        TestMember second = this.hubs.join(this.targetBehavior);
         for (CompletableFuture<?> caller : callers) {
             caller.get(60, TimeUnit.SECONDS);
         }
@@ -174,11 +147,11 @@ class HandoverClusterTest {
                 OnFailure.STAY);
         TestMember first = counting();
         Map<ChildKey, ChildContext<?>> before = first.workers.running();
-        Map<ChildKey, Claim> claims = claims(first);
+        Map<ChildKey, Claim> claims = first.activeClaims();
         this.behavior.export = how;
-        TestMember second = join(this.targetBehavior);
-        await().until(() -> handovers(first).size() > 3);
-        List<HandoverDelivered> refused = handovers(first);
+        TestMember second = this.hubs.join(this.targetBehavior);
+        await().until(() -> first.events(HandoverDelivered.class).size() > 3);
+        List<HandoverDelivered> refused = first.events(HandoverDelivered.class);
         assertThat(refused).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
             assertThat(event.reason()).contains(expected(how));
@@ -186,24 +159,15 @@ class HandoverClusterTest {
                     + "; the child stays on this member (processhub.migration.hot-swap.on-handover-failure): "
                     + LogText.inLine(String.valueOf(event.reason())));
         });
-        await()
-            .untilAsserted(() -> assertThat(events(first, MigrationDeferred.class)).extracting(MigrationDeferred::key)
-                .containsAll(refused.stream().map(HandoverDelivered::key).toList()));
+        await().untilAsserted(() -> assertThat(first.events(MigrationDeferred.class)).extracting(MigrationDeferred::key)
+            .containsAll(refused.stream().map(HandoverDelivered::key).toList()));
         assertThat(counts(second)).isEqualTo(zeroTo(CHILDREN));
         await().untilAsserted(() -> assertThat(first.workers.running()).containsExactlyInAnyOrderEntriesOf(before));
         assertThat(second.workers.running()).isEmpty();
         assertThat(this.behavior.built.get()).as("no bean was recreated").isEqualTo(CHILDREN);
         await().until(() -> before.values().stream().allMatch(ChildContext::isActive));
-        assertThat(claims(first)).isEqualTo(claims);
-        assertThat(tally(second, 0).count()).isEqualTo(1);
-    }
-
-    private static Map<ChildKey, Claim> claims(TestMember member) {
-        Map<ChildKey, Claim> claims = new HashMap<>();
-        for (ChildRecord row : member.template.children()) {
-            claims.put(row.key(), row.active().orElseThrow());
-        }
-        return claims;
+        assertThat(first.activeClaims()).isEqualTo(claims);
+        assertThat(second.tally(0).count()).isEqualTo(1);
     }
 
     private static String expected(Tally.Export how) {
@@ -224,9 +188,9 @@ class HandoverClusterTest {
                 new HandoverSettings(Duration.ofMillis(300), OnFailure.STAY)));
         TestMember first = counting();
         failing.fail(true);
-        join(this.targetBehavior);
-        await().until(() -> handovers(first).size() > 3);
-        assertThat(handovers(first)).allSatisfy((event) -> {
+        this.hubs.join(this.targetBehavior);
+        await().until(() -> first.events(HandoverDelivered.class).size() > 3);
+        assertThat(first.events(HandoverDelivered.class)).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
             assertThat(event.reason()).isEqualTo("the state was not written within 300 ms");
         });
@@ -239,20 +203,20 @@ class HandoverClusterTest {
         configureHandover(Duration.ofSeconds(30), OnFailure.MOVE_WITHOUT_STATE);
         TestMember first = counting();
         for (int i = 0; i < CHILDREN; i++) {
-            tally(first, i).checkpoint();
-            tally(first, i).count();
+            first.tally(i).checkpoint();
+            first.tally(i).count();
         }
         this.behavior.export = Tally.Export.THROWS;
-        TestMember second = join(this.targetBehavior);
+        TestMember second = this.hubs.join(this.targetBehavior);
         await().until(() -> second.workers.running().size() > 3);
         await().until(() -> !first.template.isLocked());
         this.hubs.awaitRunning(CHILDREN);
         Set<ChildKey> moved = second.workers.running().keySet();
-        assertThat(handovers(first)).extracting(HandoverDelivered::outcome)
+        assertThat(first.events(HandoverDelivered.class)).extracting(HandoverDelivered::outcome)
             .containsOnly(HandoverOutcome.WITHOUT_STATE)
             .hasSameSizeAs(moved);
         for (int i = 0; i < CHILDREN; i++) {
-            assertThat(tally(first, i).value()).isEqualTo(moved.contains(ChildKey.of("t" + i)) ? i : i + 1);
+            assertThat(first.tally(i).value()).isEqualTo(moved.contains(ChildKey.of("t" + i)) ? i : i + 1);
         }
     }
 
@@ -260,9 +224,9 @@ class HandoverClusterTest {
     void childrenNotHandedOverInTimeAreLoggedAndTakenOver(CapturedOutput output) throws Exception {
         TestMember first = counting();
         for (int i = 0; i < CHILDREN; i++) {
-            tally(first, i).checkpoint();
+            first.tally(i).checkpoint();
         }
-        TestMember second = join(this.targetBehavior);
+        TestMember second = this.hubs.join(this.targetBehavior);
         await().until(() -> second.workers.running().size() > 3);
         await().until(() -> !first.template.isLocked());
         Set<ChildKey> moved = this.hubs.awaitRunning(CHILDREN).keySet();
@@ -280,13 +244,13 @@ class HandoverClusterTest {
     void childThatIsNotReadyToMoveKeepsRunning() throws Exception {
         TestMember first = counting();
         this.behavior.ready = false;
-        TestMember second = join(this.targetBehavior);
-        await().until(() -> events(first, MigrationDeferred.class).size() > 3);
-        assertThat(events(first, MigrationDeferred.class))
+        TestMember second = this.hubs.join(this.targetBehavior);
+        await().until(() -> first.events(MigrationDeferred.class).size() > 3);
+        assertThat(first.events(MigrationDeferred.class))
             .allSatisfy((event) -> assertThat(event.reason()).isEqualTo("it is not ready to move"));
         assertThat(second.workers.running()).isEmpty();
         assertThat(this.behavior.runs.get()).isEqualTo(CHILDREN);
-        assertThat(handovers(first)).isEmpty();
+        assertThat(first.events(HandoverDelivered.class)).isEmpty();
         assertThat(counts(second)).isEqualTo(zeroTo(CHILDREN));
     }
 
@@ -295,7 +259,7 @@ class HandoverClusterTest {
         configureHandover(Duration.ofMinutes(10), OnFailure.STAY);
         TestMember first = counting();
         this.behavior.export = Tally.Export.BLOCKS;
-        join(this.targetBehavior);
+        this.hubs.join(this.targetBehavior);
         assertThat(this.behavior.exporting.await(60, TimeUnit.SECONDS)).isTrue();
         first.template.stopAll(IntStream.range(0, CHILDREN).mapToObj((i) -> "t" + i).toList())
             .get(60, TimeUnit.SECONDS)

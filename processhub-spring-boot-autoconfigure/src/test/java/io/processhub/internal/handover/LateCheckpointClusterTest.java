@@ -103,7 +103,7 @@ class LateCheckpointClusterTest {
                 new StaticQuorum(2, false), new PubSub(), new ColdSwap())) {
             TestMember member = hubs.join("late", (_) -> new CheckpointOnStop(begun));
             TestMember other = hubs.join();
-            await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((one) -> one.hub)));
+            hubs.awaitVotes();
             member.template
                 .startAll(List.of(ChildSpec.of("a", "late", null)),
                         StartOptions.defaults().mapping("a", List.of(member.hub.localMember().name())))

@@ -1,15 +1,11 @@
 package io.processhub.internal.handover;
 
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
-import io.processhub.ChildSpec;
 import io.processhub.Handover;
 import io.processhub.RestartPolicy;
 import io.processhub.distribution.LoadBalancer;
@@ -118,10 +114,7 @@ class MergedStateClusterTest {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new LoadBalancer())) {
             TestMember left = join(hubs);
             TestMember right = join(hubs);
-            List<ChildSpec> specs = IntStream.range(0, CHILDREN)
-                .mapToObj((i) -> ChildSpec.of("s" + i, "scholar", null))
-                .toList();
-            left.template.startAll(specs).get(30, TimeUnit.SECONDS).orThrow();
+            left.startAll("s", "scholar", CHILDREN);
             hubs.awaitRunning(CHILDREN);
             teachAll(left, "before");
             this.network.disconnect(left.instance, right.instance);
@@ -133,16 +126,12 @@ class MergedStateClusterTest {
             await().until(() -> left.hub.members().size() == 2 && right.hub.members().size() == 2);
             hubs.awaitRunning(CHILDREN);
             assertAllKnown(left);
-            int built = built(hubs);
+            int built = hubs.built();
             left.workers.failAll();
             right.workers.failAll();
-            await().until(() -> built(hubs) >= built + CHILDREN);
+            await().until(() -> hubs.built() >= built + CHILDREN);
             assertAllKnown(right);
         }
-    }
-
-    private static int built(TestHubs hubs) {
-        return hubs.members().stream().mapToInt((member) -> member.workers.built()).sum();
     }
 
     private static void assertAllKnown(TestMember asked) {

@@ -19,7 +19,6 @@ import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateSerializer;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.support.TestApplications;
@@ -27,7 +26,6 @@ import io.processhub.support.Ticker;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -44,7 +42,7 @@ class StateContextClusterTest {
     private final TestApplications applications = new TestApplications();
 
     private ProcessHubTemplate application(Class<?> application, String... properties) {
-        return this.applications.start(application, properties).getBean(ProcessHubTemplate.class);
+        return this.applications.startHub(application, properties);
     }
 
     private static JournalApi start(ProcessHubTemplate hub) {
@@ -101,9 +99,7 @@ class StateContextClusterTest {
                     .containsExactly("journal"));
     }
 
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class))
-        .withPropertyValues(this.applications.cluster.properties("processhub.cluster.join.mode=single"));
+    private final ApplicationContextRunner runner = TestApplications.runner();
 
     @Test
     void theSettingsAreBound() {

@@ -6,7 +6,6 @@ import java.io.Serializable;
 import java.net.BindException;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -37,7 +36,7 @@ import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.HazelcastMembers;
-import io.processhub.test.FreePorts;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,14 +50,24 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 @Tag("extended")
 class HazelcastMemberClusterTest {
 
+    @AutoClose
+    private final HazelcastMembers started = new HazelcastMembers(0);
+
+    private final int port = this.started.settings.port();
+
     @Test
     void exhaustedPortRangeIsReportedAndNothingLeaks() throws IOException {
-        int port = FreePorts.first(2);
-        HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(port, 2);
-        try (ServerSocket first = FixedPlacement.listen(port); ServerSocket second = FixedPlacement.listen(port + 1)) {
-            assertFailsCleanly(settings, "127.0.0.1: all ports from " + port + " to " + (port + 1) + " are in use");
+        HazelcastSettings settings = HazelcastSettings.DEFAULT.withPorts(this.port, 2);
+        try (ServerSocket first = FixedPlacement.listen(this.port);
+                ServerSocket second = FixedPlacement.listen(this.port + 1)) {
+            assertFailsCleanly(settings,
+                    "127.0.0.1: all ports from " + port + " to " + (this.port + 1) + " are in use");
             assertThat(first.isBound() && second.isBound()).isTrue();
         }
+    }
+
+    private HazelcastInstance start(HazelcastSettings settings) {
+        return this.started.start(HazelcastConfigs.of(settings));
     }
 
     private static void assertFailsCleanly(HazelcastSettings settings, String message) {
@@ -67,8 +76,7 @@ class HazelcastMemberClusterTest {
         assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> HazelcastMember.start(settings))
             .withMessageContaining(message);
         assertThat(Hazelcast.getAllHazelcastInstances()).isEqualTo(running);
-        await().atMost(Duration.ofSeconds(10))
-            .untilAsserted(() -> assertThat(before).containsAll(instancesWithThreads()));
+        await().untilAsserted(() -> assertThat(before).containsAll(instancesWithThreads()));
     }
 
     /**
@@ -87,7 +95,7 @@ class HazelcastMemberClusterTest {
 
     @Test
     void nonLocalBindAddressIsNotReportedAsPortInUse() {
-        Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(FreePorts.first(1), 1));
+        Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(FixedPlacement.ports(), 1));
         endpoint(config).getInterfaces().clear().addInterface("192.0.2.1").setEnabled(true);
         Set<HazelcastInstance> running = Hazelcast.getAllHazelcastInstances();
         assertThatThrownBy(() -> HazelcastMember.start(config)).isNotInstanceOf(HubStartException.class);
@@ -100,12 +108,11 @@ class HazelcastMemberClusterTest {
 
     @Test
     void partitionThreadsAreIdentified() {
-        try (HazelcastMembers members = new HazelcastMembers(1)) {
-            IMap<String, String> map = members.get(0).getMap("threads");
-            Boolean inProcessor = map.executeOnKey("key", (_) -> HazelcastInternals.isPartitionThread());
-            assertThat(inProcessor).isTrue();
-            assertThat(HazelcastInternals.isPartitionThread()).isFalse();
-        }
+        HazelcastInstance member = this.started.start();
+        IMap<String, String> map = member.getMap("threads");
+        Boolean inProcessor = map.executeOnKey("key", (_) -> HazelcastInternals.isPartitionThread());
+        assertThat(inProcessor).isTrue();
+        assertThat(HazelcastInternals.isPartitionThread()).isFalse();
     }
 
     @Test
@@ -122,36 +129,21 @@ class HazelcastMemberClusterTest {
 
     @Test
     void singleModeMemberJoinsNoCluster() {
-        try (HazelcastMembers others = new HazelcastMembers(1)) {
-            HazelcastSettings alone = others.settings.withJoin(HazelcastSettings.Join.SINGLE, List.of());
-            HazelcastInstance member = HazelcastMember.start(alone);
-            try {
-                assertThat(member.getCluster().getMembers()).hasSize(1);
-            }
-            finally {
-                member.getLifecycleService().terminate();
-            }
-        }
+        this.started.start();
+        HazelcastInstance member = start(this.started.settings.withJoin(HazelcastSettings.Join.SINGLE, List.of()));
+        assertThat(member.getCluster().getMembers()).hasSize(1);
     }
 
     @Test
     void membersJoinOverIpv6() {
         HazelcastSettings settings = HazelcastSettings.DEFAULT;
-        int port = FreePorts.first(2);
-        settings = new HazelcastSettings("six-" + port, "::1", port, 2, settings.join(), List.of(), 1,
+        settings = new HazelcastSettings("six-" + this.port, "::1", this.port, 2, settings.join(), List.of(), 1,
                 settings.heartbeatInterval(), settings.heartbeatTimeout(), settings.mergeInterval(),
                 settings.callTimeout(), settings.shutdownTimeout());
-        List<HazelcastInstance> members = new ArrayList<>();
-        try {
-            members.add(HazelcastMember.start(settings));
-            members.add(HazelcastMember.start(settings));
-            assertThat(members).allSatisfy((member) -> assertThat(member.getCluster().getMembers()).hasSize(2));
-            assertThat(new HazelcastCluster(members.getFirst(), "hub").address())
-                .isEqualTo("[0:0:0:0:0:0:0:1]:" + port);
-        }
-        finally {
-            members.forEach((member) -> member.getLifecycleService().terminate());
-        }
+        List<HazelcastInstance> members = List.of(start(settings), start(settings));
+        assertThat(members).allSatisfy((member) -> assertThat(member.getCluster().getMembers()).hasSize(2));
+        assertThat(new HazelcastCluster(members.getFirst(), "hub").address())
+            .isEqualTo("[0:0:0:0:0:0:0:1]:" + this.port);
     }
 
     /**
@@ -159,11 +151,11 @@ class HazelcastMemberClusterTest {
      */
     @Test
     void silentListenerDoesNotBlockStartup() throws IOException {
-        int port = FreePorts.first(2);
-        try (ServerSocket silent = FixedPlacement.listen(port)) {
-            HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("beside-" + port)
-                .withPorts(port + 1, 1)
-                .withJoin(HazelcastSettings.Join.TCP, List.of("127.0.0.1:" + port, "127.0.0.1:" + (port + 1)));
+        try (ServerSocket silent = FixedPlacement.listen(this.port)) {
+            HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("beside-" + this.port)
+                .withPorts(this.port + 1, 1)
+                .withJoin(HazelcastSettings.Join.TCP,
+                        List.of("127.0.0.1:" + this.port, "127.0.0.1:" + (this.port + 1)));
             long begin = System.nanoTime();
             HazelcastMember.start(settings).getLifecycleService().terminate();
             assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
@@ -177,20 +169,12 @@ class HazelcastMemberClusterTest {
      */
     @Test
     void localMembersMergeWhenOnlyOneScansPortOfTheOther() {
-        int port = FreePorts.first(5);
         HazelcastSettings settings = HazelcastSettings.DEFAULT;
-        settings = new HazelcastSettings("apart-" + port, settings.bindAddress(), port, 5, settings.join(), List.of(),
-                1, settings.heartbeatInterval(), settings.heartbeatTimeout(), Duration.ofSeconds(1),
+        settings = new HazelcastSettings("apart-" + this.port, settings.bindAddress(), this.port, 5, settings.join(),
+                List.of(), 1, settings.heartbeatInterval(), settings.heartbeatTimeout(), Duration.ofSeconds(1),
                 settings.callTimeout(), settings.shutdownTimeout());
-        List<HazelcastInstance> members = new ArrayList<>();
-        try {
-            members.add(HazelcastMember.start(settings));
-            members.add(HazelcastMember.start(settings.withPorts(port + 2, 3)));
-            await().until(() -> members.stream().allMatch((one) -> one.getCluster().getMembers().size() == 2));
-        }
-        finally {
-            members.forEach((member) -> member.getLifecycleService().terminate());
-        }
+        List<HazelcastInstance> members = List.of(start(settings), start(settings.withPorts(this.port + 2, 3)));
+        await().until(() -> members.stream().allMatch((one) -> one.getCluster().getMembers().size() == 2));
     }
 
     /** The gadget uses Java serialization, as an attacker's payload would. */
@@ -223,46 +207,33 @@ class HazelcastMemberClusterTest {
 
     @Test
     void hazelcastAndJdkExceptionsAreDeserialized() {
-        try (HazelcastMembers members = new HazelcastMembers(1)) {
-            members.get(0).<Integer, Object>getMap("anything").put(1, new IllegalStateException("text"));
-            assertThat(members.get(0).<Integer, Object>getMap("anything").get(1))
-                .isInstanceOf(IllegalStateException.class);
-        }
+        HazelcastInstance member = this.started.start();
+        member.<Integer, Object>getMap("anything").put(1, new IllegalStateException("text"));
+        assertThat(member.<Integer, Object>getMap("anything").get(1)).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
     void embeddedMemberMeetsAllRequirements() {
-        try (HazelcastMembers members = new HazelcastMembers(1)) {
-            assertThat(HazelcastRequirements.missingFrom(members.get(0))).isEmpty();
-            assertThat(HazelcastRequirements.versionWarning(members.get(0))).isNull();
-        }
+        HazelcastInstance member = this.started.start();
+        assertThat(HazelcastRequirements.missingFrom(member)).isEmpty();
+        assertThat(HazelcastRequirements.versionWarning(member)).isNull();
     }
 
     @Test
     void unmetRequirementsOfExternalInstanceAreListed() {
-        HazelcastInstance foreign = HazelcastMember.start(externalConfig());
-        try {
-            assertThat(HazelcastRequirements.missingFrom(foreign)).hasSize(5)
-                .anyMatch((sentence) -> sentence.contains("serialization factory is not registered"))
-                .anyMatch((sentence) -> sentence.contains("hazelcast.shutdownhook.enabled to false"))
-                .anyMatch((sentence) -> sentence.contains(HigherEpochMergePolicy.class.getName()))
-                .anyMatch((sentence) -> sentence.contains(NewerStateMergePolicy.class.getName()))
-                .anyMatch((sentence) -> sentence.contains("OBJECT"));
-        }
-        finally {
-            foreign.getLifecycleService().terminate();
-        }
+        HazelcastInstance foreign = this.started.start(externalConfig());
+        assertThat(HazelcastRequirements.missingFrom(foreign)).hasSize(5)
+            .anyMatch((sentence) -> sentence.contains("serialization factory is not registered"))
+            .anyMatch((sentence) -> sentence.contains("hazelcast.shutdownhook.enabled to false"))
+            .anyMatch((sentence) -> sentence.contains(HigherEpochMergePolicy.class.getName()))
+            .anyMatch((sentence) -> sentence.contains(NewerStateMergePolicy.class.getName()))
+            .anyMatch((sentence) -> sentence.contains("OBJECT"));
     }
 
     @Test
     void completedExternalConfigurationMeetsAllRequirements() {
-        HazelcastInstance foreign = HazelcastMember.start(HazelcastConfigs.complete(externalConfig()));
-        try {
-            assertThat(HazelcastRequirements.missingFrom(foreign)).isEmpty();
-        }
-        finally {
-            foreign.getLifecycleService().terminate();
-        }
+        HazelcastInstance foreign = this.started.start(HazelcastConfigs.complete(externalConfig()));
+        assertThat(HazelcastRequirements.missingFrom(foreign)).isEmpty();
     }
 
     @Test
@@ -298,7 +269,7 @@ class HazelcastMemberClusterTest {
         Config foreign = new Config();
         foreign.setAdvancedNetworkConfig(config.getAdvancedNetworkConfig());
         foreign.getAdvancedNetworkConfig().getJoin().getTcpIpConfig().setEnabled(false);
-        endpoint(foreign).setPort(FreePorts.first(1));
+        endpoint(foreign).setPort(FixedPlacement.ports());
         return foreign.setProperty("hazelcast.logging.type", "slf4j")
             .setProperty("hazelcast.phone.home.enabled", "false")
             .setProperty("hazelcast.socket.bind.any", "false");

@@ -11,13 +11,11 @@ import com.hazelcast.internal.partition.impl.PartitionDataSerializerHook;
 import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import com.hazelcast.internal.server.OperationPacketFilter;
 import com.hazelcast.test.PacketFiltersUtil;
-import com.hazelcast.test.TestHazelcastInstanceFactory;
 import io.processhub.ChildKey;
-import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.protocol.RegistryCommand;
-import org.junit.jupiter.api.AfterEach;
+import io.processhub.support.HazelcastMembers;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,31 +31,23 @@ class LostMigrationClusterTest {
      */
     private static final int CONCURRENT_MIGRATIONS = 10;
 
-    private final TestHazelcastInstanceFactory factory = new TestHazelcastInstanceFactory(2);
+    @AutoClose
+    private final HazelcastMembers network = HazelcastMembers.onMockNetwork(2);
 
     private final AtomicInteger lost = new AtomicInteger();
 
-    @AfterEach
-    void stop() {
-        this.factory.terminateAll();
-    }
-
     @Test
     void registryAcceptsCommandsSoonAfterLostMigrations() {
-        HazelcastInstance oldest = start();
+        HazelcastInstance oldest = this.network.start();
         HazelcastRegistryMap map = new HazelcastRegistryMap(oldest, "hub");
         List<RegistryCommand> commands = IntStream.range(0, 1000)
             .<RegistryCommand>mapToObj((i) -> new RegistryCommand.Purge(ChildKey.of("k" + i), -1, -1))
             .toList();
         await().until(() -> succeeds(map, commands));
         PacketFiltersUtil.setCustomFilter(oldest, new LosesFirstMigrations());
-        start();
+        this.network.start();
         await().until(() -> this.lost.get() >= CONCURRENT_MIGRATIONS);
         await().until(() -> succeeds(map, commands));
-    }
-
-    private HazelcastInstance start() {
-        return this.factory.newHazelcastInstance(HazelcastConfigs.of(HazelcastSettings.DEFAULT));
     }
 
     private static boolean succeeds(HazelcastRegistryMap map, List<RegistryCommand> commands) throws Exception {

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -18,7 +17,6 @@ import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.hazelcast.map.HigherEpochMergePolicy;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
@@ -26,9 +24,7 @@ import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.support.HazelcastMembers;
-import io.processhub.test.FreePorts;
 import org.jspecify.annotations.NullUnmarked;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,18 +42,11 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 @Tag("extended")
 class MapQuorumClusterTest {
 
-    private final HazelcastSettings settings = HazelcastSettings.DEFAULT.withClusterName("test-" + UUID.randomUUID())
-        .withPorts(FreePorts.first(3), 3);
+    @AutoClose
+    private final HazelcastMembers members = new HazelcastMembers(0);
 
     @AutoClose
     private final HazelcastMembers network = HazelcastMembers.onMockNetwork(2);
-
-    private final List<HazelcastInstance> started = new ArrayList<>();
-
-    @AfterEach
-    void stop() {
-        this.started.forEach((member) -> member.getLifecycleService().terminate());
-    }
 
     @Test
     void writesSucceedImmediatelyAfterFirstQuorumCheck() throws Exception {
@@ -70,7 +59,7 @@ class MapQuorumClusterTest {
     @Test
     void firstQuorumCheckIsNotAwaitedIfItWouldFail() {
         MapQuorum quorum = new MapQuorum(2);
-        HazelcastInstance member = start(config(quorum).setProperty(HazelcastHeartbeat.INTERVAL, "60")
+        HazelcastInstance member = this.members.start(config(quorum).setProperty(HazelcastHeartbeat.INTERVAL, "60")
             .setProperty(HazelcastHeartbeat.TIMEOUT, "180"));
         assertTimeout(Duration.ofSeconds(20), () -> MapProtection.awaitFirstEvaluation(member, "hub", quorum));
         assertTimeout(Duration.ofSeconds(20), () -> MapProtection.awaitFirstEvaluation(member, "other", quorum));
@@ -87,9 +76,9 @@ class MapQuorumClusterTest {
 
     @Test
     void eachHubHasItsOwnQuorumSize() throws Exception {
-        Config config = HazelcastConfigs.protect(HazelcastConfigs.of(this.settings), "hub", new MapQuorum(1));
+        Config config = HazelcastConfigs.protect(HazelcastConfigs.of(this.members.settings), "hub", new MapQuorum(1));
         MapQuorum other = new MapQuorum(2);
-        HazelcastInstance member = start(HazelcastConfigs.protect(config, "other", other));
+        HazelcastInstance member = this.members.start(HazelcastConfigs.protect(config, "other", other));
         awaitWrite(member, "a");
         assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> write(member, "other", "b"))
             .withCauseInstanceOf(SplitBrainProtectionException.class);
@@ -127,7 +116,7 @@ class MapQuorumClusterTest {
 
     @Test
     void protectionIsAddedToExistingMapSettings() {
-        Config config = HazelcastConfigs.protect(HazelcastConfigs.of(this.settings), "hub", new MapQuorum(2));
+        Config config = HazelcastConfigs.protect(HazelcastConfigs.of(this.members.settings), "hub", new MapQuorum(2));
         MapConfig map = config.findMapConfig(HazelcastConfigs.registryName("hub"));
         assertThat(map.getSplitBrainProtectionName()).isEqualTo(HazelcastConfigs.registryName("hub"));
         assertThat(map.getMergePolicyConfig().getPolicy()).isEqualTo(HigherEpochMergePolicy.class.getName());
@@ -137,24 +126,18 @@ class MapQuorumClusterTest {
 
     @Test
     void unprotectedMapCausesWarning() {
-        HazelcastInstance member = start(config(new MapQuorum(1)));
+        HazelcastInstance member = start(new MapQuorum(1));
         assertThat(HazelcastRequirements.protectionWarning(member, "hub")).isNull();
         assertThat(HazelcastRequirements.protectionWarning(member, "other"))
             .contains("no split-brain protection for the map 'processhub.other.registry'", "HazelcastConfigs.protect");
     }
 
     private HazelcastInstance start(MapQuorum quorum) {
-        return start(config(quorum));
-    }
-
-    private HazelcastInstance start(Config config) {
-        HazelcastInstance member = HazelcastMember.start(config);
-        this.started.add(member);
-        return member;
+        return this.members.start(config(quorum));
     }
 
     private Config config(MapQuorum quorum) {
-        return HazelcastConfigs.protect(HazelcastConfigs.of(this.settings), "hub", quorum);
+        return HazelcastConfigs.protect(HazelcastConfigs.of(this.members.settings), "hub", quorum);
     }
 
     private static void assertRejected(HazelcastInstance member, String key) {

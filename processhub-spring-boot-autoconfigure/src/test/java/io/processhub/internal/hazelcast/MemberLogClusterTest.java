@@ -14,7 +14,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.HazelcastSettings;
-import io.processhub.test.FreePorts;
+import io.processhub.support.FixedPlacement;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,7 @@ class MemberLogClusterTest {
     }
 
     private static Config own() {
-        return HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(FreePorts.first(1), 1)
+        return HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(FixedPlacement.ports(), 1)
             .withJoin(HazelcastSettings.Join.SINGLE, List.of()));
     }
 
@@ -74,7 +74,11 @@ class MemberLogClusterTest {
         try {
             Config foreign = new Config("foreign").setProperty("hazelcast.logging.type", "slf4j");
             foreign.setProperty("hazelcast.socket.bind.any", "false");
-            foreign.getNetworkConfig().setPort(FreePorts.first(1)).getJoin().getAutoDetectionConfig().setEnabled(false);
+            foreign.getNetworkConfig()
+                .setPort(FixedPlacement.ports())
+                .getJoin()
+                .getAutoDetectionConfig()
+                .setEnabled(false);
             foreign.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
             assertThat(linesOf(foreign)).isNotEmpty();
         }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import com.hazelcast.cluster.Address;
-import io.processhub.test.FreePorts;
+import io.processhub.support.FixedPlacement;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -48,7 +48,7 @@ class MemberPortProbeTest {
         try (ServerSocket member = serverSending("127.0.0.1", "HZC");
                 ServerSocket another = serverSending("::1", "HZC");
                 ServerSocket stranger = serverSending("127.0.0.1", "HTTP/1.1 400 Bad Request")) {
-            Address absent = new Address("127.0.0.1", FreePorts.first(1));
+            Address absent = new Address("127.0.0.1", FixedPlacement.ports());
             List<Address> all = List.of(address(member), address(another), address(stranger), absent);
             MemberPortProbe probe = new MemberPortProbe(new MemberTls(null), "test");
             assertThat(probe.candidates(all, Duration.ZERO)).containsExactlyInAnyOrder(address(member),

@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -29,7 +28,6 @@ import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import io.processhub.synchronization.PubSub;
@@ -82,11 +80,10 @@ class BrokenStrategiesClusterTest {
     @Test
     void hubLogsStrategyFailuresAndKeepsRunning(CapturedOutput output) throws Exception {
         try (TestHubs hubs = hubs()) {
-            TestMember first = hubs.join();
-            hubs.join();
-            await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
-            startAll(first);
-            Map<ChildKey, MemberId> before = hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            TestMember first = hubs.join(2);
+            hubs.awaitVotes();
+            first.startAll("c", "idle", CHILDREN);
+            Map<ChildKey, MemberId> before = hubs.awaitRunning(CHILDREN);
             for (Class<?> kind : List.of(DistributionStrategy.class, RedundancyStrategy.class,
                     PartitionToleranceStrategy.class, SynchronizationStrategy.class)) {
                 this.broken.add(kind);
@@ -99,7 +96,7 @@ class BrokenStrategiesClusterTest {
                     .hasSize((kind == DistributionStrategy.class) ? 1 : 0);
                 start(first, "after-" + kind.getSimpleName()).orThrow();
             }
-            assertThat(hubs.awaitRunning(CHILDREN + 7, TestApplications.LONG)).containsAllEntriesOf(before);
+            assertThat(hubs.awaitRunning(CHILDREN + 7)).containsAllEntriesOf(before);
             assertThat(hubs.members()).allSatisfy((member) -> assertThat(member.hub.isAlive()).isTrue());
         }
     }
@@ -110,15 +107,15 @@ class BrokenStrategiesClusterTest {
         // which then start on their owners without a migration.
         try (TestHubs hubs = hubs(new Divergence())) {
             TestMember first = hubs.join();
-            startAll(first);
-            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            first.startAll("c", "idle", CHILDREN);
+            hubs.awaitRunning(CHILDREN);
             this.broken.add(MigrationStrategy.class);
             TestMember second = hubs.join();
             await().until(() -> output.getOut().contains("broken MigrationStrategy"));
             await().until(() -> first.workers.running().size() == CHILDREN);
             this.broken.clear();
             await().until(() -> !second.workers.running().isEmpty());
-            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            hubs.awaitRunning(CHILDREN);
         }
     }
 
@@ -133,7 +130,7 @@ class BrokenStrategiesClusterTest {
             await().until(() -> member.hub.quorum().held());
             this.broken.add(RedundancyStrategy.class);
             start(member, "child").orThrow();
-            hubs.awaitRunning(1, TestApplications.LONG);
+            hubs.awaitRunning(1);
             this.broken.clear();
             this.broken.add(PartitionToleranceStrategy.class);
             member.template.resetClusterSize(1);
@@ -144,13 +141,6 @@ class BrokenStrategiesClusterTest {
             assertThat(member.hub.ownership().shares(member.hub.members())).containsOnlyKeys(member.id());
             start(member, "after").orThrow();
         }
-    }
-
-    private static void startAll(TestMember member) throws Exception {
-        member.template
-            .startAll(IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList())
-            .get(30, TimeUnit.SECONDS)
-            .orThrow();
     }
 
     @Test

@@ -1,8 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.util.stream.IntStream;
-
-import io.processhub.ChildSpec;
 import io.processhub.support.TestHubs;
 import org.junit.jupiter.api.Test;
 
@@ -16,8 +13,7 @@ class FailedEffectClusterTest {
         try (TestHubs hubs = new TestHubs()) {
             TestHubs.TestMember member = hubs.join();
             member.workers.failNextThread();
-            member.template
-                .startAll(IntStream.range(0, 5).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList());
+            member.template.startAll(TestHubs.specs("c", "idle", 5));
             await().until(() -> member.workers.running().size() == 5);
         }
     }

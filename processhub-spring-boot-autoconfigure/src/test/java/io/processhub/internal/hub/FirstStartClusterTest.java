@@ -16,6 +16,7 @@ import io.processhub.runtime.RegistryStore;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.NullUnmarked;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,6 +32,9 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("extended")
 class FirstStartClusterTest {
+
+    @AutoClose
+    private final TestHubs hubs = new TestHubs();
 
     private final Set<ChildKey> stopped = ConcurrentHashMap.newKeySet();
 
@@ -66,27 +70,22 @@ class FirstStartClusterTest {
 
     @Test
     void childStoppedAfterStoreQueryStaysStopped(CapturedOutput output) throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember member = hubs.join();
-            member.template.startAll(specs("a", "b")).join().orThrow();
-            member.template.stop("b").join().orThrow();
-            begin(member, "a", "b", "c");
-            await().untilAsserted(() -> assertThat(output).contains("1 started, 1 already existed, 1 remain stopped"));
-            assertThat(hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
-        }
+        TestMember member = this.hubs.join();
+        member.template.startAll(specs("a", "b")).join().orThrow();
+        member.template.stop("b").join().orThrow();
+        begin(member, "a", "b", "c");
+        await().untilAsserted(() -> assertThat(output).contains("1 started, 1 already existed, 1 remain stopped"));
+        assertThat(this.hubs.awaitRunning(2)).containsOnlyKeys(ChildKey.of("a"), ChildKey.of("c"));
     }
 
     @Test
     void withoutStoreStoppedChildStartsWithNextMember(CapturedOutput output) throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember member = hubs.join();
-            member.template.startAll(specs("a")).join().orThrow();
-            member.template.stop("a").join().orThrow();
-            new ConfiguredChildrenStarter(member.hub, member.hub.run().requests()::startListed, specs("a"), null)
-                .begin();
-            await().untilAsserted(() -> assertThat(output).contains("1 started, 0 already existed"));
-            assertThat(hubs.awaitRunning(1)).containsOnlyKeys(ChildKey.of("a"));
-        }
+        TestMember member = this.hubs.join();
+        member.template.startAll(specs("a")).join().orThrow();
+        member.template.stop("a").join().orThrow();
+        new ConfiguredChildrenStarter(member.hub, member.hub.run().requests()::startListed, specs("a"), null).begin();
+        await().untilAsserted(() -> assertThat(output).contains("1 started, 0 already existed"));
+        assertThat(this.hubs.awaitRunning(1)).containsOnlyKeys(ChildKey.of("a"));
     }
 
     @Test
@@ -104,12 +103,10 @@ class FirstStartClusterTest {
 
     @Test
     void nothingIsStartedIfAllWereStopped(CapturedOutput output) throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            this.stopped.add(ChildKey.of("a"));
-            begin(hubs.join(), "a");
-            await().untilAsserted(() -> assertThat(output).contains("0 started, 0 already existed, 1 remain stopped"));
-            assertThat(hubs.running()).isEmpty();
-        }
+        this.stopped.add(ChildKey.of("a"));
+        begin(this.hubs.join(), "a");
+        await().untilAsserted(() -> assertThat(output).contains("0 started, 0 already existed, 1 remain stopped"));
+        assertThat(this.hubs.running()).isEmpty();
     }
 
 }

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -19,10 +18,10 @@ import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.MemberPause;
 import io.processhub.support.Tally;
 import io.processhub.support.TallyApi;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,9 +44,8 @@ class HubRestartClusterTest {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    private static List<ChildSpec> children() {
-        return IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList();
-    }
+    @AutoClose
+    private final TestHubs hubs = new TestHubs();
 
     static List<PartitionToleranceStrategy> strategies() {
         return List.of(new Divergence(), new MajorityQuorum(1, true));
@@ -58,11 +56,10 @@ class HubRestartClusterTest {
     void restartedMemberHasNewIdAndEachChildRunsOnce(PartitionToleranceStrategy tolerance) throws Exception {
         try (TestHubs hubs = new TestHubs(tolerance)) {
             TestHubs.TestMember first = hubs.join();
-            TestHubs.TestMember second = hubs.join();
-            hubs.join();
-            await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
-            first.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
-            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            TestHubs.TestMember second = hubs.join(2);
+            hubs.awaitVotes();
+            first.startAll("c", "idle", CHILDREN);
+            hubs.awaitRunning(CHILDREN);
             MemberId before = second.id();
             second.hub.stop(STOP_TIMEOUT);
             assertThat(second.workers.running()).isEmpty();
@@ -72,7 +69,7 @@ class HubRestartClusterTest {
             second.hub.start();
             hubs.awaitMembers(3);
             assertThat(second.id()).isNotEqualTo(before);
-            Map<ChildKey, MemberId> running = hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            Map<ChildKey, MemberId> running = hubs.awaitRunning(CHILDREN);
             await().until(() -> !second.workers.running().isEmpty());
             assertThat(running.values()).doesNotContain(before);
         }
@@ -84,7 +81,7 @@ class HubRestartClusterTest {
         try (TestHubs hubs = new TestHubs(tolerance)) {
             TestHubs.TestMember only = hubs.join();
             await().until(() -> only.template.quorum().held());
-            only.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
+            only.startAll("c", "idle", CHILDREN);
             long epoch = only.template.find("c1").orElseThrow().epoch();
             only.template.stop("c0").get(60, TimeUnit.SECONDS).orThrow();
             for (int i = 0; i < 3; i++) {
@@ -92,7 +89,7 @@ class HubRestartClusterTest {
                 assertThat(only.workers.running()).isEmpty();
                 only.hub.start();
                 assertThat(only.template.children()).hasSize(CHILDREN - 1);
-                hubs.awaitRunning(CHILDREN - 1, TestApplications.LONG);
+                hubs.awaitRunning(CHILDREN - 1);
             }
             assertThat(only.template.find("c1").orElseThrow().epoch()).isGreaterThan(epoch);
             assertThat(only.template.find("c0")).isEmpty();
@@ -116,7 +113,7 @@ class HubRestartClusterTest {
             }
         }) {
             TestHubs.TestMember only = hubs.join();
-            only.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
+            only.startAll("c", "idle", CHILDREN);
             only.hub.stop(STOP_TIMEOUT);
             only.hub.start();
             assertThat(only.template.children()).hasSize(CHILDREN);
@@ -126,32 +123,28 @@ class HubRestartClusterTest {
     /** Half of the registry map is stored on a node that runs no hub. */
     @Test
     void noChildIsLostWhenNodeRunsNoHub() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestHubs.TestMember only = hubs.join();
-            var bystander = hubs.startHazelcast();
-            try {
-                only.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
-                only.hub.stop(STOP_TIMEOUT);
-                only.hub.start();
-                hubs.awaitRunning(CHILDREN, TestApplications.LONG);
-            }
-            finally {
-                bystander.shutdown();
-            }
+        TestHubs.TestMember only = this.hubs.join();
+        var bystander = this.hubs.startHazelcast();
+        try {
+            only.startAll("c", "idle", CHILDREN);
+            only.hub.stop(STOP_TIMEOUT);
+            only.hub.start();
+            this.hubs.awaitRunning(CHILDREN);
+        }
+        finally {
+            bystander.shutdown();
         }
     }
 
     @Test
     void childrenThatWereNotHandedOverInTimeRunElsewhere() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestHubs.TestMember first = hubs.join();
-            TestHubs.TestMember second = hubs.join();
-            first.template.startAll(children()).get(60, TimeUnit.SECONDS).orThrow();
-            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
-            second.hub.stop(Duration.ZERO);
-            await().until(() -> first.workers.running().size() == CHILDREN);
-            await().until(() -> first.template.members().size() == 1);
-        }
+        TestHubs.TestMember first = this.hubs.join();
+        TestHubs.TestMember second = this.hubs.join();
+        first.startAll("c", "idle", CHILDREN);
+        this.hubs.awaitRunning(CHILDREN);
+        second.hub.stop(Duration.ZERO);
+        await().until(() -> first.workers.running().size() == CHILDREN);
+        await().until(() -> first.template.members().size() == 1);
     }
 
     @Test
@@ -159,7 +152,7 @@ class HubRestartClusterTest {
         try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
             TestHubs.TestMember only = hubs.join();
             await().until(() -> only.hub.quorum().held());
-            only.template.start(ChildSpec.of("x", "idle", null)).join().orThrow();
+            only.start("x", "idle");
             hubs.awaitRunning(1);
             assertThat(only.hub.endedBecause()).isEmpty();
             only.kill();
@@ -174,48 +167,42 @@ class HubRestartClusterTest {
 
     @Test
     void clientsAndStatesOutliveAStop() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            Tally.Behavior habits = new Tally.Behavior();
-            TestHubs.TestMember only = hubs.join("tally", (workers) -> new Tally(workers, habits));
-            only.template.start(ChildSpec.of("t", "tally", null)).get(60, TimeUnit.SECONDS).orThrow();
-            TallyApi tally = only.template.client(TallyApi.class, "t");
-            tally.count();
-            tally.checkpoint();
-            only.hub.stop(STOP_TIMEOUT);
-            assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(tally::value)
-                .withMessageContaining("test");
-            only.hub.start();
-            await().until(() -> only.workers.running().size() == 1);
-            assertThat(tally.value()).isEqualTo(1);
-        }
+        TestHubs.TestMember only = this.hubs.join(new Tally.Behavior());
+        only.start("t", "tally");
+        TallyApi tally = only.template.client(TallyApi.class, "t");
+        tally.count();
+        tally.checkpoint();
+        only.hub.stop(STOP_TIMEOUT);
+        assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(tally::value).withMessageContaining("test");
+        only.hub.start();
+        await().until(() -> only.workers.running().size() == 1);
+        assertThat(tally.value()).isEqualTo(1);
     }
 
     @Test
     void hubCannotRestartUntilStuckChildHasEnded() throws Exception {
         CompletableFuture<Void> mayEnd = new CompletableFuture<>();
-        try (TestHubs hubs = new TestHubs()) {
-            TestHubs.TestMember only = hubs.join(() -> new TestChildTypes().with("stubborn", (child) -> {
-                mayEnd.join();
-                Thread.sleep(Long.MAX_VALUE);
-            }));
-            only.template.start(ChildSpec.of("s", "stubborn", null)).get(60, TimeUnit.SECONDS).orThrow();
-            only.template.start(ChildSpec.of("other", "idle", null)).join().orThrow();
-            hubs.awaitRunning(2);
-            only.hub.stop(Duration.ZERO);
-            assertThat(only.workers.running()).containsOnlyKeys(ChildKey.of("s"));
-            assertThat(only.template.isAlive()).isFalse();
-            assertThatExceptionOfType(HubNotRunningException.class)
-                .isThrownBy(() -> only.template.start(ChildSpec.of("late", "idle", null)));
-            assertThatIllegalStateException().isThrownBy(only.hub::start)
-                .withMessageContaining("until these children have stopped: [s]");
-            mayEnd.complete(null);
-            await().until(() -> only.workers.running().isEmpty());
-            await().ignoreExceptions().until(() -> {
-                only.hub.start();
-                return true;
-            });
-            hubs.awaitRunning(2);
-        }
+        TestHubs.TestMember only = this.hubs.join(() -> new TestChildTypes().with("stubborn", (child) -> {
+            mayEnd.join();
+            Thread.sleep(Long.MAX_VALUE);
+        }));
+        only.start("s", "stubborn");
+        only.start("other", "idle");
+        this.hubs.awaitRunning(2);
+        only.hub.stop(Duration.ZERO);
+        assertThat(only.workers.running()).containsOnlyKeys(ChildKey.of("s"));
+        assertThat(only.template.isAlive()).isFalse();
+        assertThatExceptionOfType(HubNotRunningException.class)
+            .isThrownBy(() -> only.template.start(ChildSpec.of("late", "idle", null)));
+        assertThatIllegalStateException().isThrownBy(only.hub::start)
+            .withMessageContaining("until these children have stopped: [s]");
+        mayEnd.complete(null);
+        await().until(() -> only.workers.running().isEmpty());
+        await().ignoreExceptions().until(() -> {
+            only.hub.start();
+            return true;
+        });
+        this.hubs.awaitRunning(2);
     }
 
 }

@@ -27,9 +27,11 @@ import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import io.processhub.synchronization.PubSub;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
@@ -38,41 +40,34 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class LocalHubClusterTest {
 
-    private static List<ChildSpec> idle(int count) {
-        return IntStream.range(0, count).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList();
-    }
-
-    private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(60, TimeUnit.SECONDS);
-    }
+    @AutoClose
+    private final TestHubs hubs = new TestHubs();
 
     @Test
     void aSingleMemberStartsFindsAndStopsChildren() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember member = hubs.join();
-            StartResult result = get(
-                    member.template.start(ChildSpec.of("EUR/USD", "idle", null).tag("fx").metadata("tenant", "acme")))
-                .orThrow();
-            assertThat(result.members()).containsExactly(member.id());
-            ChildRecord row = member.template.find("EUR/USD").orElseThrow();
-            assertThat(row.spec().metadata()).containsEntry("tenant", "acme");
-            assertThat(member.template.withTag("fx")).containsExactly(row);
-            assertThat(member.template.children(Scope.LOCAL)).containsExactly(row);
-            hubs.awaitRunning(1);
+        TestMember member = this.hubs.join();
+        StartResult result = get(
+                member.template.start(ChildSpec.of("EUR/USD", "idle", null).tag("fx").metadata("tenant", "acme")))
+            .orThrow();
+        assertThat(result.members()).containsExactly(member.id());
+        ChildRecord row = member.template.find("EUR/USD").orElseThrow();
+        assertThat(row.spec().metadata()).containsEntry("tenant", "acme");
+        assertThat(member.template.withTag("fx")).containsExactly(row);
+        assertThat(member.template.children(Scope.LOCAL)).containsExactly(row);
+        this.hubs.awaitRunning(1);
 
-            StopResult stopped = get(member.template.stop("EUR/USD")).orThrow();
-            assertThat(stopped.stopped()).containsEntry(row.key(), List.of(member.id()));
-            assertThat(member.workers.running()).isEmpty();
-            assertThat(member.template.find("EUR/USD")).isEmpty();
-            assertThat(member.template.withTag("fx")).isEmpty();
-            assertThat(member.workers.destroyed()).isEqualTo(1);
-        }
+        StopResult stopped = get(member.template.stop("EUR/USD")).orThrow();
+        assertThat(stopped.stopped()).containsEntry(row.key(), List.of(member.id()));
+        assertThat(member.workers.running()).isEmpty();
+        assertThat(member.template.find("EUR/USD")).isEmpty();
+        assertThat(member.template.withTag("fx")).isEmpty();
+        assertThat(member.workers.destroyed()).isEqualTo(1);
     }
 
     @Test
     void newMemberKnowsAllChildrenAsSoonAsItHasStarted() throws Exception {
         try (TestHubs hubs = new TestHubs(new PubSub(Duration.ofHours(1)))) {
-            get(hubs.join().template.startAll(idle(1000))).orThrow();
+            hubs.join().startAll("c", "idle", 1000);
             for (int i = 0; i < 4; i++) {
                 TestMember newcomer = hubs.join();
                 assertThat(newcomer.template.children()).hasSize(1000);
@@ -83,27 +78,24 @@ class LocalHubClusterTest {
 
     @Test
     void theChildrenOfADeadMemberRunElsewhere() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            TestMember second = hubs.join();
-            hubs.join();
-            StartResult started = get(first.template.startAll(idle(1000))).orThrow();
-            hubs.awaitRunning(1000);
-            hubs.awaitBackups();
-            Map<ChildKey, Long> epochs = epochs(first);
-            int held = second.workers.running().size();
-            hubs.kill(second);
-            hubs.awaitRunning(1000);
-            long later = epochs(first).entrySet()
-                .stream()
-                .filter((e) -> e.getValue() > epochs.getOrDefault(e.getKey(), 0L))
-                .count();
-            assertThat(later).isEqualTo(held);
-            await().until(() -> !second.hub.isAlive() && second.workers.running().isEmpty());
+        TestMember first = this.hubs.join();
+        TestMember second = this.hubs.join(2);
+        StartResult started = first.startAll("c", "idle", 1000);
+        this.hubs.awaitRunning(1000);
+        this.hubs.awaitBackups();
+        Map<ChildKey, Long> epochs = epochs(first);
+        int held = second.workers.running().size();
+        this.hubs.kill(second);
+        this.hubs.awaitRunning(1000);
+        long later = epochs(first).entrySet()
+            .stream()
+            .filter((e) -> e.getValue() > epochs.getOrDefault(e.getKey(), 0L))
+            .count();
+        assertThat(later).isEqualTo(held);
+        await().until(() -> !second.hub.isAlive() && second.workers.running().isEmpty());
 
-            assertThat(get(hubs.members().getLast().template.stopAll(started.ids())).errors()).isEmpty();
-            hubs.awaitRunning(0);
-        }
+        assertThat(get(this.hubs.members().getLast().template.stopAll(started.ids())).errors()).isEmpty();
+        this.hubs.awaitRunning(0);
     }
 
     private static Map<ChildKey, Long> epochs(TestMember member) {
@@ -114,46 +106,39 @@ class LocalHubClusterTest {
 
     @Test
     void noChildIsLostWhenTwoOfFourMembersDieTogether() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            TestMember second = hubs.join();
-            TestMember third = hubs.join();
-            hubs.join();
-            get(first.template.startAll(idle(1000))).orThrow();
-            hubs.awaitRunning(1000);
-            hubs.kill(second);
-            hubs.kill(third);
-            hubs.awaitRunning(1000);
-            hubs.kill(first);
-            hubs.awaitRunning(1000);
-        }
+        TestMember first = this.hubs.join();
+        TestMember second = this.hubs.join();
+        TestMember third = this.hubs.join(2);
+        first.startAll("c", "idle", 1000);
+        this.hubs.awaitRunning(1000);
+        this.hubs.kill(second);
+        this.hubs.kill(third);
+        this.hubs.awaitRunning(1000);
+        this.hubs.kill(first);
+        this.hubs.awaitRunning(1000);
     }
 
     @Test
     void concurrentStartsOfSameIdsRunOnceAndLosersLearnTheHolder() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            for (int i = 0; i < 3; i++) {
-                hubs.join();
-            }
-            StartOptions options = StartOptions.defaults().checkExisting(false);
-            List<CompletableFuture<StartResult>> calls = hubs.members()
-                .parallelStream()
-                .map((member) -> member.template.startAll(idle(300), options))
-                .toList();
-            List<ChildError> errors = new ArrayList<>();
-            Set<ChildKey> started = new HashSet<>();
-            for (CompletableFuture<StartResult> call : calls) {
-                StartResult result = get(call);
-                result.started().keySet().forEach((key) -> assertThat(started.add(key)).isTrue());
-                errors.addAll(result.errors());
-            }
-            Map<ChildKey, MemberId> running = hubs.awaitRunning(300);
-            assertThat(started).hasSize(300);
-            assertThat(errors).hasSize(600)
-                .allSatisfy((error) -> assertThat(error).isInstanceOfSatisfying(ChildError.AlreadyExists.class,
-                        (exists) -> assertThat(exists.holders()).extracting(Claim::member)
-                            .containsExactly(running.get(exists.key()))));
+        this.hubs.join(3);
+        StartOptions options = StartOptions.defaults().checkExisting(false);
+        List<CompletableFuture<StartResult>> calls = this.hubs.members()
+            .parallelStream()
+            .map((member) -> member.template.startAll(TestHubs.specs("c", "idle", 300), options))
+            .toList();
+        List<ChildError> errors = new ArrayList<>();
+        Set<ChildKey> started = new HashSet<>();
+        for (CompletableFuture<StartResult> call : calls) {
+            StartResult result = get(call);
+            result.started().keySet().forEach((key) -> assertThat(started.add(key)).isTrue());
+            errors.addAll(result.errors());
         }
+        Map<ChildKey, MemberId> running = this.hubs.awaitRunning(300);
+        assertThat(started).hasSize(300);
+        assertThat(errors).hasSize(600)
+            .allSatisfy((error) -> assertThat(error).isInstanceOfSatisfying(ChildError.AlreadyExists.class,
+                    (exists) -> assertThat(exists.holders()).extracting(Claim::member)
+                        .containsExactly(running.get(exists.key()))));
     }
 
     @Test
@@ -185,10 +170,7 @@ class LocalHubClusterTest {
                     assertThat(TestHubs.claims(member)).containsAllEntriesOf(running);
                 });
             }
-            assertThat(hubs.members()
-                .stream()
-                .flatMap((member) -> member.events.stream())
-                .filter((event) -> event instanceof ProcessHubEvent.ChildParked)).hasSize(100);
+            await().untilAsserted(() -> assertThat(hubs.events(ProcessHubEvent.ChildParked.class)).hasSize(100));
         }
     }
 
@@ -208,31 +190,29 @@ class LocalHubClusterTest {
 
     @Test
     void aChildThatReturnsIsRemovedEverywhereUnlessItIsPermanent() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join(() -> new TestChildTypes().with("short", (child) -> {
-            }));
-            hubs.join(() -> new TestChildTypes().with("short", (child) -> {
-            }));
-            RestartPolicy once = RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TRANSIENT);
-            get(first.template.startAll(IntStream.range(0, 20)
-                .mapToObj((i) -> ChildSpec.of("t" + i, "short", null).restart(once))
-                .toList())).orThrow();
-            hubs.awaitRunning(0);
-            await().untilAsserted(
-                    () -> hubs.members().forEach((member) -> assertThat(member.template.children()).isEmpty()));
-            assertThat(hubs.members().stream().mapToInt((member) -> member.workers.built()).sum()).isEqualTo(20);
-        }
+        TestMember first = this.hubs.join(() -> new TestChildTypes().with("short", (child) -> {
+        }));
+        this.hubs.join(() -> new TestChildTypes().with("short", (child) -> {
+        }));
+        RestartPolicy once = RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TRANSIENT);
+        get(first.template.startAll(
+                IntStream.range(0, 20).mapToObj((i) -> ChildSpec.of("t" + i, "short", null).restart(once)).toList()))
+            .orThrow();
+        this.hubs.awaitRunning(0);
+        await().untilAsserted(
+                () -> this.hubs.members().forEach((member) -> assertThat(member.template.children()).isEmpty()));
+        assertThat(this.hubs.built()).isEqualTo(20);
     }
 
     @Test
     void aChildThatIgnoresItsInterruptIsReportedAndKeepsItsClaimUntilItEnds() throws Exception {
         CompletableFuture<Void> release = new CompletableFuture<>();
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember member = hubs.join(() -> new TestChildTypes().with("deaf", (child) -> release.join()));
+        try {
+            TestMember member = this.hubs.join(() -> new TestChildTypes().with("deaf", (child) -> release.join()));
             get(member.template.startAll(List.of(ChildSpec.of("deaf", "deaf", null).shutdown(Duration.ofMillis(50)),
                     ChildSpec.of("other", "idle", null))))
                 .orThrow();
-            hubs.awaitRunning(2);
+            this.hubs.awaitRunning(2);
             CompletableFuture<StopResult> stop = member.template.stop("deaf");
             await().until(() -> member.events.stream()
                 .anyMatch((event) -> event instanceof ProcessHubEvent.ChildStuck stuck
@@ -249,49 +229,45 @@ class LocalHubClusterTest {
 
     @Test
     void invalidRequestsAreRejectedWithoutPartialEffects() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember member = hubs.join();
-            assertThatIllegalArgumentException().isThrownBy(() -> member.template.startAll(List.of()))
-                .withMessageContaining("specs: empty (expected: at least one)");
-            assertThatIllegalArgumentException().isThrownBy(() -> member.template.stop(" "))
-                .withMessageContaining("child id: blank");
-            assertThatIllegalArgumentException().isThrownBy(() -> ChildSpec.of("x".repeat(10_000), "idle", null))
-                .withMessageContaining("10000 characters");
-            StartResult twice = get(member.template
-                .startAll(List.of(ChildSpec.of("a", "idle", null), ChildSpec.of("a", "idle", null))));
-            assertThat(twice.ids()).containsExactly("a");
-            assertThat(twice.errors()).containsExactly(new ChildError.Duplicate(ChildKey.of("a")));
-            StartResult existing = get(member.template
-                .startAll(List.of(ChildSpec.of("b", "idle", null), ChildSpec.of("a", "idle", null))));
-            assertThat(existing.started()).isEmpty();
-            assertThat(existing.errors()).singleElement().isInstanceOf(ChildError.AlreadyExists.class);
-            StartResult rolledBack = get(member.template.startAll(
-                    List.of(ChildSpec.of("b", "idle", null), ChildSpec.of("c", "unknown", null)),
-                    StartOptions.defaults().onFailure(StartOptions.OnFailure.ROLLBACK)));
-            assertThat(rolledBack.rolledBack()).isTrue();
-            assertThat(rolledBack.ids()).containsExactly("b");
-            assertThat(rolledBack.errors()).singleElement()
-                .satisfies((error) -> assertThat(error.message()).contains("unknown type 'unknown' (known: idle)"));
-            assertThat(member.template.children()).extracting(ChildRecord::key).containsExactly(ChildKey.of("a"));
-            assertThat(get(member.template.stop("nobody")).errors())
-                .containsExactly(new ChildError.NotFound(ChildKey.of("nobody")));
-        }
+        TestMember member = this.hubs.join();
+        assertThatIllegalArgumentException().isThrownBy(() -> member.template.startAll(List.of()))
+            .withMessageContaining("specs: empty (expected: at least one)");
+        assertThatIllegalArgumentException().isThrownBy(() -> member.template.stop(" "))
+            .withMessageContaining("child id: blank");
+        assertThatIllegalArgumentException().isThrownBy(() -> ChildSpec.of("x".repeat(10_000), "idle", null))
+            .withMessageContaining("10000 characters");
+        StartResult twice = get(
+                member.template.startAll(List.of(ChildSpec.of("a", "idle", null), ChildSpec.of("a", "idle", null))));
+        assertThat(twice.ids()).containsExactly("a");
+        assertThat(twice.errors()).containsExactly(new ChildError.Duplicate(ChildKey.of("a")));
+        StartResult existing = get(
+                member.template.startAll(List.of(ChildSpec.of("b", "idle", null), ChildSpec.of("a", "idle", null))));
+        assertThat(existing.started()).isEmpty();
+        assertThat(existing.errors()).singleElement().isInstanceOf(ChildError.AlreadyExists.class);
+        StartResult rolledBack = get(
+                member.template.startAll(List.of(ChildSpec.of("b", "idle", null), ChildSpec.of("c", "unknown", null)),
+                        StartOptions.defaults().onFailure(StartOptions.OnFailure.ROLLBACK)));
+        assertThat(rolledBack.rolledBack()).isTrue();
+        assertThat(rolledBack.ids()).containsExactly("b");
+        assertThat(rolledBack.errors()).singleElement()
+            .satisfies((error) -> assertThat(error.message()).contains("unknown type 'unknown' (known: idle)"));
+        assertThat(member.template.children()).extracting(ChildRecord::key).containsExactly(ChildKey.of("a"));
+        assertThat(get(member.template.stop("nobody")).errors())
+            .containsExactly(new ChildError.NotFound(ChildKey.of("nobody")));
     }
 
     /** The duration is measured separately by {@code benchmarks/run growth}. */
     @Test
     void manyThousandChildrenStartInOneCallAndEveryMemberKnowsWhereTheyRun() throws Exception {
         int children = LongRun.size(3000, 100_000);
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            hubs.join();
-            hubs.join();
-            StartOptions patient = StartOptions.defaults().timeout(Duration.ofMinutes(5));
-            StartResult result = first.template.startAll(idle(children), patient).get(5, TimeUnit.MINUTES).orThrow();
-            assertThat(result.ids()).hasSize(children);
-            Map<ChildKey, MemberId> running = hubs.awaitRunning(children, Duration.ofMinutes(2));
-            assertThat(new HashSet<>(running.values())).hasSize(3);
-        }
+        TestMember first = this.hubs.join(3);
+        StartOptions patient = StartOptions.defaults().timeout(Duration.ofMinutes(5));
+        StartResult result = first.template.startAll(TestHubs.specs("c", "idle", children), patient)
+            .get(5, TimeUnit.MINUTES)
+            .orThrow();
+        assertThat(result.ids()).hasSize(children);
+        Map<ChildKey, MemberId> running = this.hubs.awaitRunning(children);
+        assertThat(new HashSet<>(running.values())).hasSize(3);
     }
 
 }

@@ -30,10 +30,10 @@ import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.Counters.Web;
 import io.processhub.support.Counters.Worker;
+import io.processhub.support.FixedPlacement;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
-import io.processhub.test.FreePorts;
 import io.processhub.test.TestMember;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DynamicTest;
@@ -141,7 +141,7 @@ class MemberPhasesClusterTest {
 
     private static Stage loseQuorum(ClusterTestKit kit) {
         kit.properties("test.database=" + H2Databases.url(), "processhub.durability.store=jdbc",
-                "processhub.partition-tolerance.strategy=majority-quorum", "spring.main.web-application-type=none")
+                "processhub.partition-tolerance.strategy=majority-quorum")
             .start(3);
         fill(kit.hub());
         TestMember cutOff = kit.members().getLast();
@@ -266,7 +266,7 @@ class MemberPhasesClusterTest {
                 "processhub.partition-tolerance.database.lone-outage=3s")) {
             ProcessHubTemplate web = cluster.startHub(Web.class, CALL_ONLY);
             HazelcastInstance master = cluster.context(web).getBean(HazelcastInstance.class);
-            int port = FreePorts.first(2);
+            int port = FixedPlacement.ports();
             ProcessHubTemplate dying = fill(startUnconnected(cluster, port, port + 1));
 
             CompletableFuture<ProcessHubTemplate> successor = CompletableFuture

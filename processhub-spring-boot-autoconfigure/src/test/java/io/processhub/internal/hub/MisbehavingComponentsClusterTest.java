@@ -7,7 +7,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildError;
 import io.processhub.ChildSpec;
@@ -24,6 +23,7 @@ import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,21 +37,20 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class MisbehavingComponentsClusterTest {
 
+    @AutoClose
+    private final TestHubs hubs = new TestHubs();
+
     @Test
     void aChildWhoseExceptionCannotBePrintedIsRestartedAndCanBeStopped() throws Exception {
         AtomicInteger runs = new AtomicInteger();
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember member = hubs.join(() -> new TestChildTypes().with("odd", (child) -> {
-                runs.incrementAndGet();
-                throw new Unprintable();
-            }));
-            member.template.start(ChildSpec.of("x", "odd", null))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
-                .orThrow();
-            await().until(() -> runs.get() > 1);
-            assertThat(member.template.stop("x").get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS).errors())
-                .isEmpty();
-        }
+        TestMember member = this.hubs.join(() -> new TestChildTypes().with("odd", (child) -> {
+            runs.incrementAndGet();
+            throw new Unprintable();
+        }));
+        member.start("x", "odd");
+        await().until(() -> runs.get() > 1);
+        assertThat(member.template.stop("x").get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS).errors())
+            .isEmpty();
     }
 
     private static final class Unprintable extends RuntimeException {
@@ -68,40 +67,28 @@ class MisbehavingComponentsClusterTest {
     @Test
     void childrenThatNewMemberCannotCreateReturnToOldMember() throws Exception {
         int children = 100;
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs
-                .join(() -> new TestChildTypes().with("known", (child) -> Thread.sleep(Long.MAX_VALUE)));
-            first.template
-                .startAll(IntStream.range(0, children).mapToObj((i) -> ChildSpec.of("k" + i, "known", null)).toList())
-                .get(30, TimeUnit.SECONDS)
-                .orThrow();
-            hubs.join(TestChildTypes::new);
-            await().until(() -> first.events.stream().anyMatch(ProcessHubEvent.ChildrenMigrated.class::isInstance));
-            await().untilAsserted(() -> {
-                assertThat(first.workers.running()).hasSize(children);
-                assertThat(TestHubs.claims(first).values()).hasSize(children).containsOnly(first.id());
-            });
-        }
+        TestMember first = hubs.join(() -> new TestChildTypes().with("known", (child) -> Thread.sleep(Long.MAX_VALUE)));
+        first.startAll("k", "known", children);
+        this.hubs.join(TestChildTypes::new);
+        await().until(() -> first.events.stream().anyMatch(ProcessHubEvent.ChildrenMigrated.class::isInstance));
+        await().untilAsserted(() -> {
+            assertThat(first.workers.running()).hasSize(children);
+            assertThat(TestHubs.claims(first).values()).hasSize(children).containsOnly(first.id());
+        });
     }
 
     @Test
     void childBlockedInConstructorIsStartingBlocksNoOtherAndCanBeStopped() throws Exception {
         CompletableFuture<@Nullable Void> ready = new CompletableFuture<>();
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember member = hubs.join(() -> new TestChildTypes().slowToBuild("slow", ready));
-            member.template.startAll(List.of(ChildSpec.of("a", "slow", null), ChildSpec.of("b", "slow", null)))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
-                .orThrow();
-            member.template.start(ChildSpec.of("x", "idle", null))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
-                .orThrow();
-            await().until(() -> member.workers.running().size() == 1);
-            await().until(() -> stateOf(member, "a") == Claim.State.STARTING);
-            member.template.stop("b").get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS).orThrow();
-            ready.complete(null);
-            await().until(() -> stateOf(member, "a") == Claim.State.RUNNING);
-            hubs.awaitRunning(2);
-        }
+        TestMember member = this.hubs.join(() -> new TestChildTypes().slowToBuild("slow", ready));
+        member.startAll(List.of(ChildSpec.of("a", "slow", null), ChildSpec.of("b", "slow", null)));
+        member.start("x", "idle");
+        await().until(() -> member.workers.running().size() == 1);
+        await().until(() -> stateOf(member, "a") == Claim.State.STARTING);
+        member.template.stop("b").get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS).orThrow();
+        ready.complete(null);
+        await().until(() -> stateOf(member, "a") == Claim.State.RUNNING);
+        this.hubs.awaitRunning(2);
     }
 
     private static Claim.State stateOf(TestMember member, String id) {
@@ -116,9 +103,7 @@ class MisbehavingComponentsClusterTest {
             TestMember member = hubs.join(() -> new TestChildTypes().with("odd", (child) -> {
                 throw new IllegalStateException("outside", new IllegalArgumentException("inside"));
             }));
-            member.template.start(ChildSpec.of("x", "odd", null))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
-                .orThrow();
+            member.start("x", "odd");
             await()
                 .untilAsserted(() -> assertThat(member.template.find("x").orElseThrow().active().orElseThrow().error())
                     .contains("IllegalArgumentException: inside"));
@@ -136,9 +121,7 @@ class MisbehavingComponentsClusterTest {
                 child.sleep(Duration.ofMillis(200));
                 throw new IllegalStateException("boom");
             }));
-            member.template.start(ChildSpec.of("before", "counted", null))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
-                .orThrow();
+            member.start("before", "counted");
             failure.set(anError ? new StackOverflowError() : new IllegalStateException("broken"));
             StartResult refused = member.template.start(ChildSpec.of("x", "idle", null))
                 .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS);
@@ -148,9 +131,7 @@ class MisbehavingComponentsClusterTest {
             int before = runs.get();
             await().until(() -> runs.get() > before);
             failure.set(null);
-            member.template.start(ChildSpec.of("x", "idle", null))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
-                .orThrow();
+            member.start("x", "idle");
         }
     }
 
@@ -178,9 +159,7 @@ class MisbehavingComponentsClusterTest {
         };
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, odd)) {
             TestMember member = hubs.join();
-            member.template.start(ChildSpec.of("x", "idle", null))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
-                .orThrow();
+            member.start("x", "idle");
             hubs.awaitRunning(1);
         }
     }
@@ -188,14 +167,12 @@ class MisbehavingComponentsClusterTest {
     @Test
     void hubThatLosesItsClusterStopsAndFailsPendingRequests() throws Exception {
         CompletableFuture<@Nullable Void> release = new CompletableFuture<>();
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember member = hubs.join(() -> new TestChildTypes().with("deaf", (child) -> release.join()));
-            member.template.startAll(List.of(ChildSpec.of("x", "deaf", null), ChildSpec.of("y", "idle", null)))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS)
-                .orThrow();
-            hubs.awaitRunning(2);
+        try {
+            TestMember member = this.hubs.join(() -> new TestChildTypes().with("deaf", (child) -> release.join()));
+            member.startAll(List.of(ChildSpec.of("x", "deaf", null), ChildSpec.of("y", "idle", null)));
+            this.hubs.awaitRunning(2);
             CompletableFuture<StopResult> stop = member.template.stop("x");
-            hubs.kill(member);
+            this.hubs.kill(member);
             await().until(() -> !member.hub.isAlive());
             assertThatExceptionOfType(ExecutionException.class)
                 .isThrownBy(() -> stop.get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS))

@@ -20,7 +20,6 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.SynchronizationStrategy;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.support.LongRun;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +42,8 @@ class SixMembersClusterTest {
 
     @Test
     void childrenRunOnTheirRingOwnersAndEveryMemberIsNotified() throws Exception {
-        try (TestHubs hubs = six(new TestHubs())) {
+        try (TestHubs hubs = new TestHubs().recordRegistryEvents()) {
+            hubs.join(6);
             assertThat(start(hubs)).isEqualTo(owners(hubs, new ConsistentHashing()));
             assertAllMembersNotified(hubs, ProcessHubEvent.RegistryInserted.class, (event) -> event.row().key());
             assertEveryoneKnowsTheSpecs(hubs);
@@ -71,10 +71,7 @@ class SixMembersClusterTest {
                     .hasValueSatisfying((claim) -> assertThat(claim.incarnation()).isEqualTo(2))));
         }
         assertThat(hubs.awaitRunning(CHILDREN)).isEqualTo(before);
-        assertThat(hubs.members()
-            .stream()
-            .flatMap((member) -> member.events.stream())
-            .filter(ProcessHubEvent.ChildRestarted.class::isInstance)).hasSize(CHILDREN);
+        await().untilAsserted(() -> assertThat(hubs.events(ProcessHubEvent.ChildRestarted.class)).hasSize(CHILDREN));
     }
 
     /**
@@ -83,7 +80,8 @@ class SixMembersClusterTest {
      */
     @Test
     void periodicSyncFindsUnpublishedUpdates() throws Exception {
-        try (TestHubs hubs = six(new TestHubs(new NoPublishing()))) {
+        try (TestHubs hubs = new TestHubs(new NoPublishing()).recordRegistryEvents()) {
+            hubs.join(6);
             start(hubs);
             assertEveryoneKnowsTheSpecs(hubs);
             stop(hubs);
@@ -104,18 +102,10 @@ class SixMembersClusterTest {
 
     }
 
-    private static TestHubs six(TestHubs hubs) throws InterruptedException {
-        hubs.recordRegistryEvents();
-        for (int i = 0; i < 6; i++) {
-            hubs.join();
-        }
-        return hubs;
-    }
-
     private static Map<ChildKey, MemberId> start(TestHubs hubs) throws Exception {
 
-        hubs.members().getFirst().template.startAll(SPECS).get(60, TimeUnit.SECONDS).orThrow();
-        return hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+        hubs.members().getFirst().startAll(SPECS);
+        return hubs.awaitRunning(CHILDREN);
     }
 
     private static void stop(TestHubs hubs) throws Exception {
@@ -130,8 +120,7 @@ class SixMembersClusterTest {
             Function<E, ChildKey> key) {
         Set<ChildKey> all = SPECS.stream().map(ChildSpec::key).collect(Collectors.toSet());
         for (TestMember member : hubs.members()) {
-            await().untilAsserted(() -> assertThat(
-                    member.events.stream().filter(kind::isInstance).map(kind::cast).map(key).distinct())
+            await().untilAsserted(() -> assertThat(member.events(kind).stream().map(key).distinct())
                 .containsExactlyInAnyOrderElementsOf(all));
         }
     }

@@ -30,7 +30,6 @@ import io.processhub.support.ChaosHubs;
 import io.processhub.support.ClientWorkload;
 import io.processhub.support.LongRun;
 import io.processhub.support.Seeds;
-import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
@@ -119,11 +118,8 @@ class SoakClusterTest {
 
     /** Start the cluster. Parallel cases take turns because the JVM has not warmed up. */
     private static synchronized void begin(ChaosHubs hubs, ClientWorkload customers) throws InterruptedException {
-        for (int i = 0; i < MOST; i++) {
-            hubs.join();
-        }
-        await().atMost(RECOVERY_TIMEOUT)
-            .until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
+        hubs.join(MOST);
+        hubs.awaitVotes();
         customers.start(hubs.members().getFirst().template, CHILDREN, RECOVERY_TIMEOUT).join().orThrow();
     }
 
@@ -206,7 +202,7 @@ class SoakClusterTest {
 
     private void assertInvariants(ChaosHubs hubs, RedundancyStrategy redundancy) {
         List<TestMember> members = hubs.members();
-        assertThat(TestHubs.haveAllVotes(members.stream().map((member) -> member.hub))).as("all members vote").isTrue();
+        assertThat(hubs.haveAllVotes()).as("all members vote").isTrue();
         Map<ChildKey, ChildRecord> rows = new TreeMap<>();
         members.getFirst().template.children().forEach((row) -> rows.put(row.key(), row));
         Set<String> known = new TreeSet<>();

@@ -47,7 +47,7 @@ class LogInjectionClusterTest {
 
     @Test
     void userInputCannotStartLogLine(CapturedOutput output) throws Exception {
-        ProcessHubTemplate hub = this.applications.start(Application.class).getBean(ProcessHubTemplate.class);
+        ProcessHubTemplate hub = this.applications.startHub(Application.class);
         this.logging.setLogLevel("io.processhub", LogLevel.DEBUG);
         ChildSpec spec = ChildSpec.of("liar" + INJECTION, InjectingChild.class)
             .tag("tag" + INJECTION)

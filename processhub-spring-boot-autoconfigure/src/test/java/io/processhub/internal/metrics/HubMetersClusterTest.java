@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
@@ -25,8 +25,8 @@ import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.support.PrometheusScrape;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
-import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.AfterEach;
+import io.processhub.test.ClusterTestKit;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -52,23 +52,16 @@ class HubMetersClusterTest {
 
     private static final Set<String> DOCUMENTED = documented();
 
+    @AutoClose
+    private final ClusterTestKit cluster = WebMember.kit("logging.level.io.processhub=info");
+
     private final List<WebMember> members = new ArrayList<>();
 
     private void start(String... properties) {
-        TestApplications cluster = new TestApplications();
-        for (int i = 0; i < 3; i++) {
-            this.members.add(WebMember.startCuttable(cluster, properties));
-        }
-        eventually(() -> assertThat(this.members).allMatch((member) -> member.hub().members().size() == 3));
-    }
-
-    @AfterEach
-    void stop() {
-        this.members.parallelStream().forEach(WebMember::close);
-    }
-
-    private static void eventually(ThrowingRunnable assertion) {
-        await().pollInterval(Duration.ofMillis(500)).untilAsserted(assertion);
+        this.cluster.properties(properties)
+            .start(3)
+            .members()
+            .forEach((member) -> this.members.add(WebMember.of(member.context())));
     }
 
     private ProcessHubTemplate hub() {
@@ -100,17 +93,15 @@ class HubMetersClusterTest {
         start("processhub.partition-tolerance.strategy=static-quorum",
                 "processhub.partition-tolerance.static-quorum.quorum-size=2", "processhub.migration.strategy=hot-swap",
                 "processhub.migration.hot-swap.handover=true", "processhub.max-state-size=1KB",
-                // Use a long lease: a member that misses a renewal restarts its children,
-                // which would distort the counts.
-                "processhub.lease-duration=2500ms", "processhub.messages.receivers.idle.max-concurrent=1");
-        eventually(() -> assertThat(sum("processhub_quorum", "hub=\"default\"")).isEqualTo(3));
-        eventually(() -> {
+                "processhub.messages.receivers.idle.max-concurrent=1");
+        await().untilAsserted(() -> assertThat(sum("processhub_quorum", "hub=\"default\"")).isEqualTo(3));
+        await().untilAsserted(() -> {
             Health health = TestApplications.health(alone().context());
             assertThat(health.getStatus()).isEqualTo(Status.UP);
             assertThat(health.getDetails()).isEqualTo(Map.of("visible", 3, "required", 2));
         });
         startChildren();
-        eventually(() -> {
+        await().untilAsserted(() -> {
             assertThat(sum("processhub_children", "type=\"idle\"", RUNNING, "role=\"active\"")).isEqualTo(IDLE);
             assertThat(sum("processhub_children", "type=\"doomed\"", "state=\"failed\"")).isEqualTo(1);
             assertThat(sum("processhub_child_restarts_total", "type=\"doomed\"")).isEqualTo(1);
@@ -169,16 +160,14 @@ class HubMetersClusterTest {
     }
 
     private void startChildren() {
-        List<ChildSpec> specs = new ArrayList<>(IntStream.range(0, IDLE)
-            .mapToObj((i) -> ChildSpec.of("key-" + i, "idle", new WebMember.Idle.Args("t", 1)))
-            .toList());
+        List<ChildSpec> specs = new ArrayList<>(WebMember.Idle.specs("key-", IDLE));
         specs.add(ChildSpec.of("key-doomed", "doomed", null));
         hub().startAll(specs).join().orThrow();
     }
 
     private void stopTen() {
         hub().stopAll(IntStream.range(0, 10).mapToObj((i) -> "key-" + i).toList()).join().orThrow();
-        eventually(() -> {
+        await().untilAsserted(() -> {
             assertThat(sum("processhub_child_stop_seconds_count", "type=\"idle\"")).isEqualTo(10);
             assertThat(PrometheusScrape.of(alone()).sum("processhub_registry_size")).isEqualTo(IDLE - 9);
         });
@@ -186,10 +175,11 @@ class HubMetersClusterTest {
 
     private void callAndMove() {
         startKeeper("key-kept", "ab");
-        eventually(() -> assertThat(sum("processhub_checkpoints_total", "outcome=\"written\"")).isEqualTo(1));
+        await()
+            .untilAsserted(() -> assertThat(sum("processhub_checkpoints_total", "outcome=\"written\"")).isEqualTo(1));
         hub().move("key-kept", elsewhere("key-kept")).join();
         assertThat(hub().ask("key-kept", "c", String.class).join()).isEqualTo("abc");
-        eventually(() -> {
+        await().untilAsserted(() -> {
             assertThat(sum("processhub_migration_seconds_count")).isEqualTo(1);
             assertThat(sum("processhub_migration_seconds_sum")).isBetween(0.0, 60.0);
             assertThat(sum("processhub_handover_total", "outcome=\"delivered\"")).isEqualTo(1);
@@ -220,7 +210,7 @@ class HubMetersClusterTest {
 
     private void refuseAMove() {
         startKeeper("key-heavy", "x".repeat(2000));
-        eventually(() -> {
+        await().untilAsserted(() -> {
             // Retry, because the move fails immediately if this member does not know the
             // child yet.
             hub().move("key-heavy", elsewhere("key-heavy"));
@@ -235,8 +225,8 @@ class HubMetersClusterTest {
     private void split() {
         double taken = alone().hub().children(Scope.LOCAL).size();
         assertThat(sum("processhub_takeover_total")).isZero();
-        others().forEach((member) -> member.cut(alone()));
-        eventually(() -> {
+        this.cluster.split(this.cluster.members().getLast());
+        await().untilAsserted(() -> {
             PrometheusScrape minority = PrometheusScrape.of(alone());
             assertThat(minority.sum("processhub_members")).isEqualTo(1);
             assertThat(minority.sum("processhub_quorum")).isZero();
@@ -274,8 +264,8 @@ class HubMetersClusterTest {
     }
 
     private void heal() {
-        others().forEach((member) -> member.reconnect(alone()));
-        eventually(() -> {
+        this.cluster.heal();
+        await().untilAsserted(() -> {
             assertThat(sum("processhub_members")).isEqualTo(9);
             assertThat(sum("processhub_quorum")).isEqualTo(3);
             assertThat(sum("processhub_children", "type=\"idle\"", RUNNING)).isEqualTo(IDLE - 10);
@@ -287,7 +277,7 @@ class HubMetersClusterTest {
     /** The application keeps running without a hub, which must not trigger alerts. */
     private void drain() {
         alone().hub().drain().join();
-        eventually(() -> {
+        await().untilAsserted(() -> {
             PrometheusScrape drained = PrometheusScrape.of(alone());
             assertThat(List.of("processhub_members", "processhub_quorum", "processhub_registry_size"))
                 .allSatisfy((name) -> assertThat(drained.sum(name)).isNaN());
@@ -305,14 +295,14 @@ class HubMetersClusterTest {
         assertThat(PrometheusScrape.of(alone()).sum("processhub_lease_remaining_seconds"))
             .as("divergence uses no lease")
             .isNaN();
-        others().forEach((member) -> member.cut(alone()));
-        eventually(() -> {
+        this.cluster.split(this.cluster.members().getLast());
+        await().untilAsserted(() -> {
             assertThat(sum(List.of(alone()), "processhub_children", RUNNING)).isEqualTo(IDLE);
             assertThat(sum(others(), "processhub_children", RUNNING)).isEqualTo(IDLE);
         });
         assertThat(sum("processhub_conflicts_total")).isZero();
-        others().forEach((member) -> member.reconnect(alone()));
-        eventually(() -> {
+        this.cluster.heal();
+        await().untilAsserted(() -> {
             assertThat(sum("processhub_conflicts_total"))
                 .as("some children migrate back before the duplicate is detected")
                 .isBetween(IDLE / 2.0, (double) IDLE);
@@ -322,8 +312,13 @@ class HubMetersClusterTest {
             assertThat(this.members).noneMatch((member) -> member.hub().isLocked());
         });
         double before = sum("processhub_registry_repairs_total");
-        this.members.getFirst().hazelcast().getMap(HazelcastConfigs.registryName("default")).clear();
-        eventually(() -> assertThat(sum("processhub_registry_repairs_total")).isGreaterThanOrEqualTo(before + IDLE));
+        this.members.getFirst()
+            .context()
+            .getBean(HazelcastInstance.class)
+            .getMap(HazelcastConfigs.registryName("default"))
+            .clear();
+        await().untilAsserted(
+                () -> assertThat(sum("processhub_registry_repairs_total")).isGreaterThanOrEqualTo(before + IDLE));
     }
 
 }

@@ -5,19 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.processhub.ChildSpec;
 import io.processhub.HubNotRunningException;
-import io.processhub.StartOptions;
 import io.processhub.migration.HotSwap;
 import io.processhub.support.LongRun;
 import io.processhub.support.Pulse;
 import io.processhub.support.SequenceChecker;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +24,9 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests many continuously working children while members join and leave gracefully. */
 class HotSwapClusterTest {
+
+    @AutoClose
+    private final TestHubs hubs = new TestHubs(new HotSwap(true));
 
     private final SequenceChecker witness = new SequenceChecker();
 
@@ -39,12 +39,8 @@ class HotSwapClusterTest {
         for (int i = 0; i < members; i++) {
             joined.add(join(hubs, interval));
         }
-        joined.getFirst().template
-            .startAll(IntStream.range(0, children).mapToObj((i) -> ChildSpec.of("p" + i, "pulse", null)).toList(),
-                    StartOptions.defaults().timeout(Duration.ofSeconds(60)))
-            .get(60, TimeUnit.SECONDS)
-            .orThrow();
-        hubs.awaitRunning(children, TestApplications.LONG);
+        joined.getFirst().startAll("p", "pulse", children);
+        hubs.awaitRunning(children);
         return joined;
     }
 
@@ -52,67 +48,61 @@ class HotSwapClusterTest {
     @Test
     void countsHaveNoGapsThroughJoinLeaveAndRollingReplacement() throws Exception {
         int children = LongRun.size(300, 10_000);
-        try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
-            Duration interval = Duration.ofMillis(LongRun.size(100, 1000));
-            List<TestMember> members = start(hubs, 3, children, interval);
-            TestMember fourth = join(hubs, interval);
-            // This member joins while children are still moving to the previous one.
-            TestMember fifth = join(hubs, interval);
-            await().until(
-                    () -> Stream.of(fourth, fifth).allMatch((added) -> added.workers.running().size() > children / 12));
-            hubs.awaitRunning(children, TestApplications.LONG);
-            hubs.leave(fourth);
-            hubs.leave(fifth);
-            hubs.awaitRunning(children, TestApplications.LONG);
-            for (TestMember old : members) {
-                TestMember fresh = join(hubs, interval);
-                await().until(() -> fresh.workers.running().size() > children / 8);
-                hubs.awaitRunning(children, TestApplications.LONG);
-                hubs.leave(old);
-                hubs.awaitRunning(children, TestApplications.LONG);
-            }
-            long least = 3;
-            await().until(() -> this.witness.childrenThatReached(least) == children);
-            assertThat(this.witness.pauses()).isNotEmpty();
-            assertThat(this.witness.violations()).isEmpty();
+        Duration interval = Duration.ofMillis(LongRun.size(100, 1000));
+        List<TestMember> members = start(this.hubs, 3, children, interval);
+        TestMember fourth = join(this.hubs, interval);
+        // This member joins while children are still moving to the previous one.
+        TestMember fifth = join(this.hubs, interval);
+        await()
+            .until(() -> Stream.of(fourth, fifth).allMatch((added) -> added.workers.running().size() > children / 12));
+        this.hubs.awaitRunning(children);
+        this.hubs.leave(fourth);
+        this.hubs.leave(fifth);
+        this.hubs.awaitRunning(children);
+        for (TestMember old : members) {
+            TestMember fresh = join(this.hubs, interval);
+            await().until(() -> fresh.workers.running().size() > children / 8);
+            this.hubs.awaitRunning(children);
+            this.hubs.leave(old);
+            this.hubs.awaitRunning(children);
         }
+        long least = 3;
+        await().until(() -> this.witness.childrenThatReached(least) == children);
+        assertThat(this.witness.pauses()).isNotEmpty();
+        assertThat(this.witness.violations()).isEmpty();
     }
 
     @Tag("extended")
     @Test
     void remainingMemberRunsEverythingWhenTwoOfThreeDrainAtOnce() throws Exception {
         int children = LongRun.size(300, 1000);
-        try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
-            Duration interval = Duration.ofMillis(200);
-            List<TestMember> members = start(hubs, 3, children, interval);
+        Duration interval = Duration.ofMillis(200);
+        List<TestMember> members = start(this.hubs, 3, children, interval);
 
-            CompletableFuture.allOf(members.get(1).template.drain(), members.get(2).template.drain())
-                .get(120, TimeUnit.SECONDS);
-            TestMember drained = members.getLast();
-            assertThat(drained.workers.running()).isEmpty();
-            assertThat(drained.template.isAlive()).isFalse();
-            assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(() -> drained.template.stop("p0"));
+        CompletableFuture.allOf(members.get(1).template.drain(), members.get(2).template.drain())
+            .get(120, TimeUnit.SECONDS);
+        TestMember drained = members.getLast();
+        assertThat(drained.workers.running()).isEmpty();
+        assertThat(drained.template.isAlive()).isFalse();
+        assertThatExceptionOfType(HubNotRunningException.class).isThrownBy(() -> drained.template.stop("p0"));
 
-            await().until(() -> members.getFirst().workers.running().size() == children);
-            assertThat(this.witness.pauses()).isNotEmpty();
-            assertThat(this.witness.violations()).isEmpty();
-        }
+        await().until(() -> members.getFirst().workers.running().size() == children);
+        assertThat(this.witness.pauses()).isNotEmpty();
+        assertThat(this.witness.violations()).isEmpty();
     }
 
     @Test
     void leavingMemberHandsOverHalfOfAllChildrenWithState() throws Exception {
         int children = LongRun.size(1000, 20_000);
-        try (TestHubs hubs = new TestHubs(new HotSwap(true))) {
-            List<TestMember> members = start(hubs, 2, children, Duration.ofSeconds(5));
-            int leaving = members.getLast().workers.running().size();
+        List<TestMember> members = start(this.hubs, 2, children, Duration.ofSeconds(5));
+        int leaving = members.getLast().workers.running().size();
 
-            hubs.leave(members.getLast());
+        this.hubs.leave(members.getLast());
 
-            await().until(() -> members.getFirst().workers.running().size() == children);
-            assertThat(this.witness.pauses()).isNotEmpty();
-            assertThat(leaving).isGreaterThan(children * 2 / 5);
-            assertThat(this.witness.violations()).isEmpty();
-        }
+        await().until(() -> members.getFirst().workers.running().size() == children);
+        assertThat(this.witness.pauses()).isNotEmpty();
+        assertThat(leaving).isGreaterThan(children * 2 / 5);
+        assertThat(this.witness.violations()).isEmpty();
     }
 
     @Tag("extended")
@@ -126,7 +116,7 @@ class HotSwapClusterTest {
                 await().until(() -> newcomer.workers.running().size() > 50);
                 // Without handover, a child runs twice while it migrates.
                 await().until(() -> hubs.members().stream().noneMatch((member) -> member.template.isLocked()));
-                hubs.awaitRunning(children, TestApplications.LONG);
+                hubs.awaitRunning(children);
             }
             assertThat(hubs.running()).hasSize(children);
             // A child whose thread was descheduled just before it started also counts as

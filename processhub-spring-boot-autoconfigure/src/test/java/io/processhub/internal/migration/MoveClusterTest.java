@@ -3,10 +3,8 @@ package io.processhub.internal.migration;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildMoveException;
-import io.processhub.ChildSpec;
 import io.processhub.MemberId;
 import io.processhub.RestartPolicy;
 import io.processhub.distribution.ConsistentHashing;
@@ -18,7 +16,7 @@ import io.processhub.support.TallyApi;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import io.processhub.synchronization.PubSub;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,26 +32,16 @@ class MoveClusterTest {
 
     private static final Duration SYNC_INTERVAL = Duration.ofSeconds(1);
 
+    @AutoClose
     private final TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new ConsistentHashing(), new Singularity(),
             new Divergence(), new PubSub(SYNC_INTERVAL), new HotSwap(true));
 
     private final Tally.Behavior behavior = new Tally.Behavior();
 
-    @AfterEach
-    void close() {
-        this.hubs.close();
-    }
-
-    private TestMember join() throws InterruptedException {
-        return this.hubs.join("tally", (workers) -> new Tally(workers, this.behavior));
-    }
-
     private List<TestMember> three() throws Exception {
-        List<TestMember> members = List.of(join(), join(), join());
-        members.getFirst().template
-            .startAll(IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("t" + i, "tally", null)).toList())
-            .get(30, TimeUnit.SECONDS)
-            .orThrow();
+        List<TestMember> members = List.of(this.hubs.join(this.behavior), this.hubs.join(this.behavior),
+                this.hubs.join(this.behavior));
+        members.getFirst().startAll("t", "tally", CHILDREN);
         this.hubs.awaitRunning(CHILDREN);
         return members;
     }

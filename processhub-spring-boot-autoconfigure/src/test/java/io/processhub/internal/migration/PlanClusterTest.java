@@ -3,13 +3,10 @@ package io.processhub.internal.migration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.Change;
 import io.processhub.ChildKey;
-import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.Plan;
@@ -19,6 +16,7 @@ import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,60 +29,59 @@ class PlanClusterTest {
 
     private static final int CHILDREN = 1000;
 
+    @AutoClose
+    private final TestHubs hubs = new TestHubs();
+
     @Tag("extended")
     @Test
     void planPredictsMovesOfJoinDrainAndCrash() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            TestMember second = hubs.join();
-            TestMember third = hubs.join();
-            first.template.startAll(specs()).get(60, TimeUnit.SECONDS).orThrow();
-            Map<ChildKey, MemberId> start = hubs.awaitRunning(CHILDREN);
+        TestMember first = this.hubs.join();
+        TestMember second = this.hubs.join();
+        TestMember third = this.hubs.join();
+        first.startAll("c", "idle", CHILDREN);
+        Map<ChildKey, MemberId> start = this.hubs.awaitRunning(CHILDREN);
 
-            HazelcastInstance instance = hubs.startHazelcast();
-            String address = new HazelcastCluster(instance, "test").address();
-            Plan join = second.template.plan(Change.join(address));
-            TestMember newcomer = hubs.join(instance, new TestChildTypes());
-            Map<ChildKey, MemberId> joined = awaitChange(hubs, start, join.moves().size());
-            assertThat(names(moved(start, joined))).isEqualTo(names(join)).hasSizeGreaterThan(100);
-            assertThat(moved(start, joined).values()).containsOnly(newcomer.id());
+        HazelcastInstance instance = this.hubs.startHazelcast();
+        String address = new HazelcastCluster(instance, "test").address();
+        Plan join = second.template.plan(Change.join(address));
+        TestMember newcomer = this.hubs.join(instance, new TestChildTypes());
+        Map<ChildKey, MemberId> joined = awaitChange(this.hubs, start, join.moves().size());
+        assertThat(names(moved(start, joined))).isEqualTo(names(join)).hasSizeGreaterThan(100);
+        assertThat(moved(start, joined).values()).containsOnly(newcomer.id());
 
-            Plan drain = first.template.plan(Change.leave(third.id()));
-            hubs.leave(third);
-            Map<ChildKey, MemberId> drained = awaitChange(hubs, joined, drain.moves().size());
-            assertThat(moved(joined, drained)).isEqualTo(targets(drain)).hasSizeGreaterThan(100);
+        Plan drain = first.template.plan(Change.leave(third.id()));
+        this.hubs.leave(third);
+        Map<ChildKey, MemberId> drained = awaitChange(this.hubs, joined, drain.moves().size());
+        assertThat(moved(joined, drained)).isEqualTo(targets(drain)).hasSizeGreaterThan(100);
 
-            Plan crash = first.template.plan(Change.leave(second.id()));
-            hubs.kill(second);
-            Map<ChildKey, MemberId> taken = awaitChange(hubs, drained, crash.moves().size());
-            assertThat(moved(drained, taken)).isEqualTo(targets(crash)).hasSizeGreaterThan(100);
-        }
+        Plan crash = first.template.plan(Change.leave(second.id()));
+        this.hubs.kill(second);
+        Map<ChildKey, MemberId> taken = awaitChange(this.hubs, drained, crash.moves().size());
+        assertThat(moved(drained, taken)).isEqualTo(targets(crash)).hasSizeGreaterThan(100);
     }
 
     @Test
     void planPredictsMovesOfWeightChange() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            TestMember second = hubs.join();
-            first.template.startAll(specs()).get(60, TimeUnit.SECONDS).orThrow();
-            Map<ChildKey, MemberId> start = hubs.awaitRunning(CHILDREN);
-            Plan heavier = first.template.plan(Change.weight(second.id(), 3));
-            assertThat(heavier.children()).isEqualTo(CHILDREN);
-            assertThat(heavier.gains()).containsExactly(Map.entry(second.id(), heavier.moves().size()));
-            assertThat(heavier.losses()).containsExactly(Map.entry(first.id(), heavier.moves().size()));
-            assertThat(first.workers.running().size() - heavier.moves().size()).isBetween(100, 400);
-            assertThat(hubs.running()).as("planning moves nothing").isEqualTo(start);
-            second.template.changeWeight(3);
-            Map<ChildKey, MemberId> after = awaitChange(hubs, start, heavier.moves().size());
-            assertThat(moved(start, after)).isEqualTo(targets(heavier)).hasSizeGreaterThan(100);
+        TestMember first = this.hubs.join();
+        TestMember second = this.hubs.join();
+        first.startAll("c", "idle", CHILDREN);
+        Map<ChildKey, MemberId> start = this.hubs.awaitRunning(CHILDREN);
+        Plan heavier = first.template.plan(Change.weight(second.id(), 3));
+        assertThat(heavier.children()).isEqualTo(CHILDREN);
+        assertThat(heavier.gains()).containsExactly(Map.entry(second.id(), heavier.moves().size()));
+        assertThat(heavier.losses()).containsExactly(Map.entry(first.id(), heavier.moves().size()));
+        assertThat(first.workers.running().size() - heavier.moves().size()).isBetween(100, 400);
+        assertThat(this.hubs.running()).as("planning moves nothing").isEqualTo(start);
+        second.template.changeWeight(3);
+        Map<ChildKey, MemberId> after = awaitChange(this.hubs, start, heavier.moves().size());
+        assertThat(moved(start, after)).isEqualTo(targets(heavier)).hasSizeGreaterThan(100);
 
-            Plan lighter = first.template.plan(Change.weight(second.id(), 1));
-            second.template.changeWeight(1);
-            assertThat(moved(after, awaitChange(hubs, after, lighter.moves().size()))).isEqualTo(targets(lighter));
-            assertThat(hubs.running()).isEqualTo(start);
-            assertThatIllegalArgumentException().isThrownBy(() -> second.template.changeWeight(0))
-                .withMessage("weight: 0.0 (expected: more than 0, at most 1000)");
-        }
+        Plan lighter = first.template.plan(Change.weight(second.id(), 1));
+        second.template.changeWeight(1);
+        assertThat(moved(after, awaitChange(this.hubs, after, lighter.moves().size()))).isEqualTo(targets(lighter));
+        assertThat(this.hubs.running()).isEqualTo(start);
+        assertThatIllegalArgumentException().isThrownBy(() -> second.template.changeWeight(0))
+            .withMessage("weight: 0.0 (expected: more than 0, at most 1000)");
     }
 
     @Test
@@ -92,7 +89,7 @@ class PlanClusterTest {
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new LoadBalancer())) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
-            first.template.startAll(specs()).get(60, TimeUnit.SECONDS).orThrow();
+            first.startAll("c", "idle", CHILDREN);
             hubs.awaitRunning(CHILDREN);
             int held = second.workers.running().size();
 
@@ -108,49 +105,37 @@ class PlanClusterTest {
 
     @Test
     void planLeavesChildrenOnCordonedMemberAndAssignsItNoMore() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember first = hubs.join();
-            TestMember cordoned = hubs.join();
-            first.template.startAll(specs()).get(60, TimeUnit.SECONDS).orThrow();
-            hubs.awaitRunning(CHILDREN);
-            int held = first.workers.running().size();
-            cordoned.template.cordon();
-            await().until(() -> first.template.members().stream().filter(Member::isUp).count() == 1);
-            assertThat(first.template.plan(Change.weight(first.id(), 3)).moves()).isEmpty();
-            assertThat(first.template.plan(Change.leave(first.id())).moves()).hasSize(held)
-                .allSatisfy((move) -> assertThat(move.to()).isEmpty());
-        }
+        TestMember first = this.hubs.join();
+        TestMember cordoned = this.hubs.join();
+        first.startAll("c", "idle", CHILDREN);
+        this.hubs.awaitRunning(CHILDREN);
+        int held = first.workers.running().size();
+        cordoned.template.cordon();
+        await().until(() -> first.template.members().stream().filter(Member::isUp).count() == 1);
+        assertThat(first.template.plan(Change.weight(first.id(), 3)).moves()).isEmpty();
+        assertThat(first.template.plan(Change.leave(first.id())).moves()).hasSize(held)
+            .allSatisfy((move) -> assertThat(move.to()).isEmpty());
     }
 
     @Test
     void planHasNoTargetWhenLastMemberLeaves() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember alone = hubs.join();
-            alone.template.start(ChildSpec.of("only", "idle", null)).get(60, TimeUnit.SECONDS).orThrow();
-            Plan leave = alone.template.plan(Change.leave(alone.id()));
-            assertThat(leave.moves())
-                .containsExactly(new Plan.Move(ChildKey.of("only"), List.of(alone.id()), List.of()));
-            assertThat(leave.gains()).isEmpty();
-        }
+        TestMember alone = this.hubs.join();
+        alone.start("only", "idle");
+        Plan leave = alone.template.plan(Change.leave(alone.id()));
+        assertThat(leave.moves()).containsExactly(new Plan.Move(ChildKey.of("only"), List.of(alone.id()), List.of()));
+        assertThat(leave.gains()).isEmpty();
     }
 
     @Test
     void invalidChangeIsRejected() throws Exception {
-        try (TestHubs hubs = new TestHubs()) {
-            TestMember alone = hubs.join();
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> alone.template.plan(Change.leave(new MemberId("other"))))
-                .withMessage("leave: other (expected: one of [" + alone.id() + "])");
-            assertThatIllegalArgumentException()
-                .isThrownBy(() -> alone.template.plan(Change.join(alone.hub.localMember().name())))
-                .withMessageEndingWith("is already the address of a member; specify an unused address");
-            assertThatIllegalArgumentException().isThrownBy(() -> Change.weight(alone.id(), 0))
-                .withMessage("weight: 0.0 (expected: more than 0, at most 1000)");
-        }
-    }
-
-    private static List<ChildSpec> specs() {
-        return IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList();
+        TestMember alone = this.hubs.join();
+        assertThatIllegalArgumentException().isThrownBy(() -> alone.template.plan(Change.leave(new MemberId("other"))))
+            .withMessage("leave: other (expected: one of [" + alone.id() + "])");
+        assertThatIllegalArgumentException()
+            .isThrownBy(() -> alone.template.plan(Change.join(alone.hub.localMember().name())))
+            .withMessageEndingWith("is already the address of a member; specify an unused address");
+        assertThatIllegalArgumentException().isThrownBy(() -> Change.weight(alone.id(), 0))
+            .withMessage("weight: 0.0 (expected: more than 0, at most 1000)");
     }
 
     /** Wait until the given number of children have moved and all are running again. */

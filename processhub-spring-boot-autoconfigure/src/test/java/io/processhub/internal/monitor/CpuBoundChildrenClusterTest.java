@@ -3,7 +3,6 @@ package io.processhub.internal.monitor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -16,16 +15,13 @@ import io.processhub.MessageReceiver;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.health.contributor.CompositeHealthContributor;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -42,6 +38,7 @@ class CpuBoundChildrenClusterTest {
 
     private static final CountDownLatch INITIALIZED = new CountDownLatch(1);
 
+    @AutoClose
     private static ClusterTestKit cluster;
 
     @BeforeAll
@@ -53,11 +50,6 @@ class CpuBoundChildrenClusterTest {
         }
         cluster.hub().startAll(specs).join().orThrow();
         cluster.awaitAllRunning();
-    }
-
-    @AfterAll
-    static void close() {
-        cluster.close();
     }
 
     @Test
@@ -114,16 +106,10 @@ class CpuBoundChildrenClusterTest {
     @Test
     void cpuBoundChildrenAreReportedWithStacks() {
         await().atMost(SOON)
-            .untilAsserted(() -> assertThat(cluster.members())
-                .anySatisfy((member) -> assertThat(health(member).getDetails().get("computing")).asString()
-                    .contains("count=", "children=[hog", Hog.class.getName())));
-    }
-
-    private static Health health(TestMember member) {
-        CompositeHealthContributor hubs = member.context()
-            .getBean("processHubHealthContributor", CompositeHealthContributor.class);
-        HealthIndicator hub = (HealthIndicator) Objects.requireNonNull(hubs.getContributor("default"));
-        return Objects.requireNonNull(hub.health());
+            .untilAsserted(() -> assertThat(cluster.members()).anySatisfy(
+                    (member) -> assertThat(TestApplications.health(member.context()).getDetails().get("computing"))
+                        .asString()
+                        .contains("count=", "children=[hog", Hog.class.getName())));
     }
 
     @Test

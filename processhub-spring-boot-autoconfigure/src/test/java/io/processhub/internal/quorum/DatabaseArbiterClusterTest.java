@@ -3,13 +3,10 @@ package io.processhub.internal.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.processhub.ChildSpec;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.metrics.HubMeters;
 import io.processhub.internal.runtime.Arbiter;
@@ -40,28 +37,24 @@ class DatabaseArbiterClusterTest {
                 : arbiter.ask(question);
     }
 
-    private static List<ChildSpec> children() {
-        return IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("c" + i, "idle", null)).toList();
-    }
-
     @Test
     void survivorContinuesAndNextMemberGainsQuorumWithoutWaiting() throws Exception {
         try (TestHubs hubs = new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)) {
             TestMember first = hubs.join();
-            first.template.startAll(children()).get(30, TimeUnit.SECONDS).orThrow();
+            first.startAll("c", "idle", CHILDREN);
             TestMember second = hubs.join();
-            awaitVotes(hubs);
+            hubs.awaitVotes();
             hubs.awaitRunning(CHILDREN);
             hubs.kill(first);
             hubs.awaitRunning(CHILDREN);
             TestMember third = hubs.join();
-            awaitVotes(hubs);
+            hubs.awaitVotes();
             hubs.leave(second);
             hubs.awaitRunning(CHILDREN);
             hubs.leave(third);
             TestMember next = hubs.join();
             await().until(() -> next.hub.quorum().held());
-            next.template.startAll(children()).get(30, TimeUnit.SECONDS).orThrow();
+            next.startAll("c", "idle", CHILDREN);
             hubs.awaitRunning(CHILDREN);
         }
     }
@@ -71,8 +64,8 @@ class DatabaseArbiterClusterTest {
         try (TestHubs hubs = new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
-            awaitVotes(hubs);
-            first.template.startAll(children()).get(30, TimeUnit.SECONDS).orThrow();
+            hubs.awaitVotes();
+            first.startAll("c", "idle", CHILDREN);
             MeterRegistry meters = new SimpleMeterRegistry();
             new HubMeters("test", first.hub, List.of()).bindTo(meters);
             assertThat(meters.get("processhub.arbiter").gauge().value()).isOne();
@@ -88,10 +81,6 @@ class DatabaseArbiterClusterTest {
             hubs.awaitRunning(CHILDREN);
             assertThat(meters.get("processhub.arbiter").gauge().value()).isOne();
         }
-    }
-
-    private static void awaitVotes(TestHubs hubs) {
-        await().until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
     }
 
 }

@@ -4,11 +4,10 @@ import java.time.Duration;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.coordination.HubSettings;
 import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.H2Databases;
-import io.processhub.support.TestCluster;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,11 +23,10 @@ import static org.awaitility.Awaitility.await;
 /** Tests applications that use their database as the arbiter. */
 class DatabaseArbitrationClusterTest {
 
-    private final ApplicationContextRunner runner = new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(ProcessHubAutoConfiguration.class, HazelcastAutoConfiguration.class))
-        .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"))
-        .withPropertyValues("processhub.partition-tolerance.strategy=database",
-                "processhub.partition-tolerance.database.outage=30s");
+    private final ApplicationContextRunner runner = TestApplications
+        .runner("processhub.partition-tolerance.strategy=database",
+                "processhub.partition-tolerance.database.outage=30s")
+        .withConfiguration(AutoConfigurations.of(HazelcastAutoConfiguration.class));
 
     /** Create a pool with a single connection, so that a test can exhaust it. */
     private static HikariDataSource exhausted() {

@@ -1,14 +1,11 @@
 package io.processhub.internal.quorum;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
-import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.NoQuorumException;
 import io.processhub.partition.StaticQuorum;
@@ -39,12 +36,7 @@ class HealingClusterTest {
     @Test
     void underDivergenceBothSidesRunEveryChildAndHealingRemovesDuplicates() throws Exception {
         try (TestHubs hubs = new TestHubs()) {
-            for (int i = 0; i < 3; i++) {
-                hubs.join(this.network.start(), new TestChildTypes());
-            }
-            TestMember first = hubs.members().getFirst();
-            first.template.startAll(children("before")).get().orThrow();
-            hubs.awaitRunning(CHILDREN);
+            TestMember first = startThree(hubs);
 
             TestMember alone = hubs.members().getLast();
             List<TestMember> others = hubs.members().subList(0, 2);
@@ -53,8 +45,8 @@ class HealingClusterTest {
                 assertThat(alone.workers.running()).hasSize(CHILDREN);
                 assertThat(runningOn(others)).isEqualTo(CHILDREN);
             });
-            alone.template.startAll(children("alone")).get().orThrow();
-            first.template.startAll(children("others")).get().orThrow();
+            alone.startAll("alone", "idle", CHILDREN);
+            first.startAll("others", "idle", CHILDREN);
 
             others.forEach((member) -> this.network.reconnect(member.instance, alone.instance));
             await().untilAsserted(() -> {
@@ -68,29 +60,34 @@ class HealingClusterTest {
     @Test
     void underQuorumOnlyMajorityRunsChildrenAndMinorityRejoinsWithoutDuplicates() throws Exception {
         try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
-            for (int i = 0; i < 3; i++) {
-                hubs.join(this.network.start(), new TestChildTypes());
-            }
-            TestMember first = hubs.members().getFirst();
-            await().until(() -> first.hub.quorum().held());
-            first.template.startAll(children("before")).get().orThrow();
-            hubs.awaitRunning(CHILDREN);
+            TestMember first = startThree(hubs);
             TestMember alone = hubs.members().getLast();
             List<TestMember> others = hubs.members().subList(0, 2);
             others.forEach((member) -> this.network.disconnect(member.instance, alone.instance));
             await().until(() -> alone.workers.running().isEmpty());
             assertThatExceptionOfType(NoQuorumException.class)
-                .isThrownBy(() -> alone.template.startAll(children("alone")));
+                .isThrownBy(() -> alone.template.startAll(TestHubs.specs("alone", "idle", CHILDREN)));
             await().until(() -> runningOn(others) == CHILDREN);
-            first.template.startAll(children("others")).get().orThrow();
+            first.startAll("others", "idle", CHILDREN);
             await().until(() -> runningOn(others) == 2 * CHILDREN);
-            Map<ChildKey, Claim> before = claims(first);
+            Map<ChildKey, Claim> before = first.activeClaims();
             others.forEach((member) -> this.network.reconnect(member.instance, alone.instance));
             await().until(() -> hubs.members().stream().allMatch((member) -> member.hub.members().size() == 3));
             hubs.awaitRunning(2 * CHILDREN);
             await().until(() -> alone.hub.quorum().held() && !alone.workers.running().isEmpty());
-            claims(first).forEach((key, after) -> assertNotDisplaced(key, before.get(key), after, alone));
+            first.activeClaims().forEach((key, after) -> assertNotDisplaced(key, before.get(key), after, alone));
         }
+    }
+
+    private TestMember startThree(TestHubs hubs) throws InterruptedException {
+        for (int i = 0; i < 3; i++) {
+            hubs.join(this.network.start(), new TestChildTypes());
+        }
+        TestMember first = hubs.members().getFirst();
+        await().until(() -> first.hub.quorum().required() == 0 || hubs.haveAllVotes());
+        first.startAll("before", "idle", CHILDREN);
+        hubs.awaitRunning(CHILDREN);
+        return first;
     }
 
     /** Assert that the claim is unchanged or has migrated to the member that rejoined. */
@@ -101,16 +98,6 @@ class HealingClusterTest {
         else {
             assertThat(after.epoch()).as("epoch of %s", key).isGreaterThan(Objects.requireNonNull(before).epoch());
         }
-    }
-
-    private static Map<ChildKey, Claim> claims(TestMember member) {
-        Map<ChildKey, Claim> claims = new HashMap<>();
-        member.hub.registry().forEach((row) -> row.active().ifPresent((claim) -> claims.put(row.key(), claim)));
-        return claims;
-    }
-
-    private static List<ChildSpec> children(String prefix) {
-        return IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of(prefix + i, "idle", null)).toList();
     }
 
     private static int runningOn(List<TestMember> members) {

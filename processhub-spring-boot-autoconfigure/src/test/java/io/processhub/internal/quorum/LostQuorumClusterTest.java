@@ -39,8 +39,7 @@ class LostQuorumClusterTest {
     @Test
     void aWaitingCallAndANewCallKeepTheirExceptionsAndAreBothRecognized() {
         try (ClusterTestKit cluster = TestApplications.kit(Application.class)
-            .properties("spring.main.web-application-type=none",
-                    "processhub.partition-tolerance.strategy=majority-quorum",
+            .properties("processhub.partition-tolerance.strategy=majority-quorum",
                     "processhub.partition-tolerance.majority-quorum.initial-cluster-size=2",
                     "processhub.restart.backoff.initial=1h", "processhub.restart.backoff.max=1h")
             .start(2)) {

@@ -3,10 +3,8 @@ package io.processhub.internal.quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildSpec;
-import io.processhub.StartOptions;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
@@ -31,14 +29,10 @@ class PausedMemberClusterTest {
     void childrenRespondAgainAfterPause() throws Exception {
         try (ChaosHubs hubs = new ChaosHubs(new Singularity(), new MajorityQuorum(3, true))) {
             TestMember caller = hubs.join();
-            TestMember held = hubs.join();
-            hubs.join();
-            await().atMost(SOON)
-                .until(() -> TestHubs.haveAllVotes(hubs.members().stream().map((member) -> member.hub)));
-            List<ChildSpec> specs = IntStream.range(0, 60)
-                .mapToObj((i) -> ChildSpec.of("c" + i, "counter", null))
-                .toList();
-            caller.template.startAll(specs, StartOptions.defaults().timeout(SOON)).join().orThrow();
+            TestMember held = hubs.join(2);
+            hubs.awaitVotes();
+            List<ChildSpec> specs = TestHubs.specs("c", "counter", 60);
+            caller.startAll(specs);
             await().atMost(SOON).until(() -> !held.workers.running().isEmpty());
             CompletableFuture<Void> over = held.pause.begin();
             await().atMost(SOON).until(() -> Duration.ZERO.equals(held.hub.vitals().leaseRemaining()));

@@ -2,7 +2,6 @@ package io.processhub.internal.quorum;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import com.hazelcast.instance.impl.OutOfMemoryErrorDispatcher;
 import io.processhub.ChildSpec;
@@ -91,9 +90,7 @@ class QuorumClusterTest {
             await().until(() -> !member.instance.getSplitBrainProtectionService()
                 .getSplitBrainProtection("processhub.test.registry")
                 .hasMinimumSize());
-            List<ChildSpec> more = IntStream.range(0, 20)
-                .mapToObj((i) -> ChildSpec.of("more-" + i, "idle", null))
-                .toList();
+            List<ChildSpec> more = TestHubs.specs("more-", "idle", 20);
             var result = member.template.startAll(more);
             member.guard.require(1);
             assertThat(result.get(30, TimeUnit.SECONDS).errors())

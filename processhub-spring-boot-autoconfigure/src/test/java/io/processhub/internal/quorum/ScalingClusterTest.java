@@ -1,20 +1,14 @@
 package io.processhub.internal.quorum;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
-import io.processhub.ChildSpec;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Quorum;
-import io.processhub.StartOptions;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.LongRun;
-import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import org.junit.jupiter.api.AutoClose;
@@ -43,12 +37,12 @@ class ScalingClusterTest {
             join(hubs, 6);
             start(hubs);
             join(hubs, 6);
-            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            hubs.awaitRunning(CHILDREN);
             while (hubs.members().size() > 6) {
                 hubs.leave(hubs.members().getLast());
                 assertThat(hubs.members()).noneMatch((member) -> member.template.isPartitioned());
             }
-            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            hubs.awaitRunning(CHILDREN);
             assertThat(hubs.members()).allSatisfy(
                     (member) -> assertThat(member.events).noneMatch(ProcessHubEvent.QuorumLost.class::isInstance));
             await().untilAsserted(() -> assertThat(hubs.members())
@@ -66,7 +60,7 @@ class ScalingClusterTest {
             start(hubs);
             hubs.leave(hubs.members().getLast());
             awaitQuorum(hubs);
-            hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+            hubs.awaitRunning(CHILDREN);
             hubs.kill(hubs.members().getLast());
             awaitPartitioned(hubs);
         }
@@ -109,14 +103,9 @@ class ScalingClusterTest {
         }
     }
 
-    private static void start(TestHubs hubs) throws Exception {
-        List<ChildSpec> children = IntStream.range(0, CHILDREN)
-            .mapToObj((i) -> ChildSpec.of("child-" + i, "idle", null))
-            .toList();
-        hubs.members().getFirst().template.startAll(children, StartOptions.defaults().timeout(Duration.ofSeconds(60)))
-            .get(60, TimeUnit.SECONDS)
-            .orThrow();
-        hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+    private static void start(TestHubs hubs) {
+        hubs.members().getFirst().startAll("child-", "idle", CHILDREN);
+        hubs.awaitRunning(CHILDREN);
     }
 
     /** Kill some members and wait until the others run all children. */
@@ -125,7 +114,7 @@ class ScalingClusterTest {
             hubs.kill(hubs.members().getLast());
         }
         awaitQuorum(hubs);
-        hubs.awaitRunning(CHILDREN, TestApplications.LONG);
+        hubs.awaitRunning(CHILDREN);
     }
 
     private static void awaitQuorum(TestHubs hubs) {

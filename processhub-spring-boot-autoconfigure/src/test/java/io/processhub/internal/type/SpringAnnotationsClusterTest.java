@@ -16,7 +16,7 @@ import io.processhub.MessageReceiver;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,17 +59,13 @@ class SpringAnnotationsClusterTest {
 
     private static final List<String> built = new CopyOnWriteArrayList<>();
 
+    @AutoClose
     private final TestApplications members = new TestApplications();
 
     @BeforeEach
     void reset() {
         seen.clear();
         built.clear();
-    }
-
-    @AfterEach
-    void close() {
-        this.members.close();
     }
 
     private static List<String> seen(String id) {
@@ -114,7 +110,7 @@ class SpringAnnotationsClusterTest {
 
     @Test
     void scheduledMethodsRunAfterInitializationAndOneAtATime() {
-        ProcessHubTemplate hub = this.members.start(Application.class, "tick=5ms").getBean(ProcessHubTemplate.class);
+        ProcessHubTemplate hub = this.members.startHub(Application.class, "tick=5ms");
         hub.start(ChildSpec.of("class", Ticking.class)).join().orThrow();
         hub.start(ChildSpec.of("method", "ticking-method", null)).join().orThrow();
         for (String id : List.of("class", "method")) {
@@ -148,7 +144,7 @@ class SpringAnnotationsClusterTest {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void unsafeAnnotationsAreReportedAndOtherProxiesWork(CapturedOutput output) {
-        ProcessHubTemplate hub = this.members.start(Application.class).getBean(ProcessHubTemplate.class);
+        ProcessHubTemplate hub = this.members.startHub(Application.class);
         String type = Advised.class.getName();
         assertThat(output)
             .contains("@Cacheable on " + type + ".read:", "@CachePut on " + type + ".write:",

@@ -27,7 +27,7 @@ import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.RecordingClusterListener;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -48,15 +48,11 @@ class HazelcastClusterTest {
     /** The protocol version advertised by members that start from now on. */
     private int protocol = Message.PROTOCOL;
 
+    @AutoClose
     private final HazelcastMembers members = new HazelcastMembers(2, (config) -> {
         config.getMemberAttributeConfig().setAttribute(HazelcastCluster.PROTOCOL, String.valueOf(this.protocol));
         return config;
     });
-
-    @AfterEach
-    void stop() {
-        this.members.close();
-    }
 
     @Test
     void listenerImmediatelyReceivesNodesOldestFirst() {

@@ -33,7 +33,7 @@ import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +50,7 @@ class DurableRegistryMapClusterTest {
 
     private final RecordingStore store = new RecordingStore(database());
 
+    @AutoClose
     private HazelcastMembers members;
 
     private HazelcastRegistryMap map;
@@ -110,13 +111,8 @@ class DurableRegistryMapClusterTest {
         this.map = new HazelcastRegistryMap(this.members.get(0), "hub", TestApplications.LONG);
     }
 
-    @AfterEach
-    void end() {
-        this.members.close();
-    }
-
     private void restartAll() {
-        end();
+        this.members.close();
         this.store.loads.clear();
         start();
     }
@@ -140,6 +136,14 @@ class DurableRegistryMapClusterTest {
 
     private List<@Nullable ChildRecord> apply(List<RegistryCommand> commands) {
         return this.map.apply(commands).toCompletableFuture().orTimeout(60, TimeUnit.SECONDS).join();
+    }
+
+    private List<ChildRecord> scanAll() {
+        return this.members.all()
+            .stream()
+            .map((member) -> new HazelcastRegistryMap(member, "hub").scan(new RegistryView(), Instant.EPOCH, Set.of()))
+            .flatMap((scan) -> TestApplications.get(scan).newer().stream())
+            .toList();
     }
 
     private List<@Nullable ChildRecord> readRecords(int count) {
@@ -193,15 +197,8 @@ class DurableRegistryMapClusterTest {
         apply(creates(500));
         restartAll();
         for (int look = 0; look < 3; look++) {
-            List<ChildRecord> found = new ArrayList<>();
-            this.members.all()
-                .forEach((member) -> found
-                    .addAll(new HazelcastRegistryMap(member, "hub").scan(new RegistryView(), Instant.EPOCH, Set.of())
-                        .toCompletableFuture()
-                        .orTimeout(60, TimeUnit.SECONDS)
-                        .join()
-                        .newer()));
-            assertThat(found).hasSize(500);
+
+            assertThat(scanAll()).hasSize(500);
             assertThat(this.store.loads).hasSize(RegistryBucket.COUNT).doesNotHaveDuplicates();
         }
         apply(IntStream.range(0, 500)
@@ -258,16 +255,8 @@ class DurableRegistryMapClusterTest {
         restartAll();
         readRecords(1);
         this.store.down = true;
-        List<ChildRecord> found = new ArrayList<>();
-        this.members.all()
-            .forEach((member) -> found
-                .addAll(new HazelcastRegistryMap(member, "hub").scan(new RegistryView(), Instant.EPOCH, Set.of())
-                    .toCompletableFuture()
-                    .orTimeout(60, TimeUnit.SECONDS)
-                    .join()
-                    .newer()));
-        assertThat(found).extracting(ChildRecord::key).contains(key(0));
-        assertThat(found).hasSizeLessThan(500);
+
+        assertThat(scanAll()).hasSizeLessThan(500).extracting(ChildRecord::key).contains(key(0));
     }
 
     @Test

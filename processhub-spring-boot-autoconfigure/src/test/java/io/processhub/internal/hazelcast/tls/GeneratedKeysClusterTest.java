@@ -11,9 +11,9 @@ import io.processhub.runtime.NotStoredException;
 import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.Counters.Web;
 import io.processhub.support.Counters.Worker;
+import io.processhub.support.FixedPlacement;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
-import io.processhub.test.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +43,7 @@ class GeneratedKeysClusterTest {
     @Tag("extended")
     @Test
     void membersConnectThroughTheAdvertisedPort() throws IOException {
-        int port = FreePorts.first(2);
+        int port = FixedPlacement.ports();
         String advertised = "127.0.0.1:" + (port + 1);
         try (RecordingRelay relay = new RecordingRelay(port + 1, port);
                 TestApplications cluster = TestApplications.withPreset(H2Databases.url())) {

@@ -36,7 +36,7 @@ import io.processhub.internal.hazelcast.tls.TlsMembers.Starting;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
 import io.processhub.support.TestCa.Identity;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -60,6 +60,7 @@ class TlsClusterTest {
 
     private static final List<String> IDS = IntStream.range(0, 12).mapToObj((i) -> "n" + i).toList();
 
+    @AutoClose
     private final TlsMembers members = new TlsMembers();
 
     private final Path files;
@@ -69,11 +70,6 @@ class TlsClusterTest {
     TlsClusterTest(@TempDir Path files) throws IOException {
         this.files = files;
         this.ca = new TestCa(files, "first-ca");
-    }
-
-    @AfterEach
-    void stopMembers() {
-        this.members.close();
     }
 
     @ParameterizedTest

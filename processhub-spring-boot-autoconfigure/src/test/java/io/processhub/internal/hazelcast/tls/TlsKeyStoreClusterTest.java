@@ -38,7 +38,7 @@ class TlsKeyStoreClusterTest {
             SslBundle bundle = members.start(Application.class, properties)
                 .getBean(SslBundles.class)
                 .getBundle("cluster");
-            ProcessHubTemplate second = members.start(Application.class, properties).getBean(ProcessHubTemplate.class);
+            ProcessHubTemplate second = members.startHub(Application.class, properties);
             await().until(() -> second.members().size() == 2);
             try (SSLSocket socket = (SSLSocket) bundle.createSslContext()
                 .getSocketFactory()

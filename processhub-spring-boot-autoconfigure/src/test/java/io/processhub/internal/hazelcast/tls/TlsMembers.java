@@ -2,7 +2,6 @@ package io.processhub.internal.hazelcast.tls;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +17,7 @@ import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 
@@ -28,9 +28,7 @@ import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.boot.health.contributor.CompositeHealthContributor;
 import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -58,9 +56,9 @@ final class TlsMembers implements AutoCloseable {
     }
 
     Starting beginAt(int port, String... properties) {
-        Starting member = new Starting(Stream.of(this.cluster.properties(properties))
-            .map((line) -> line.replaceFirst("^(processhub.cluster.port=).*", "$1" + port))
-            .toArray(String[]::new));
+        Starting member = new Starting(TestCluster.merge(
+                List.of(this.cluster.properties(TestCluster.LONG_LEASE, "processhub.cluster.port=" + port)),
+                properties));
         this.members.add(member);
         return member;
     }
@@ -143,8 +141,7 @@ final class TlsMembers implements AutoCloseable {
         }
 
         Health health() {
-            CompositeHealthContributor hubs = bean("processHubHealthContributor", CompositeHealthContributor.class);
-            return Objects.requireNonNull(((HealthIndicator) hubs.iterator().next().contributor()).health());
+            return TestApplications.health(this.created.join());
         }
 
         void close() {
@@ -170,14 +167,13 @@ final class TlsMembers implements AutoCloseable {
         @Bean
         HazelcastMember.Starter starter(@Value("${test.relay:}") String relay) {
             return (config) -> {
-                config.setProperty("hazelcast.merge.first.run.delay.seconds", "1")
-                    .setProperty("hazelcast.merge.next.run.delay.seconds", "1");
+
                 if (!relay.isEmpty() && config.getAdvancedNetworkConfig()
                     .getEndpointConfigs()
                     .get(EndpointQualifier.MEMBER) instanceof ServerSocketEndpointConfig endpoint) {
                     endpoint.setPublicAddress(relay);
                 }
-                return HazelcastMember.start(config);
+                return HazelcastMember.start(HazelcastMembers.mergeQuickly(config));
             };
         }
 

@@ -16,7 +16,7 @@ import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.support.TestCa;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -37,6 +37,7 @@ class TlsMismatchClusterTest {
     private static final String[] CHILD = { "processhub.children[0].id=only", "processhub.children[0].type=notes",
             "processhub.children[0].args.text=hello" };
 
+    @AutoClose
     private final TlsMembers members = new TlsMembers();
 
     private final Path files;
@@ -46,11 +47,6 @@ class TlsMismatchClusterTest {
     TlsMismatchClusterTest(@TempDir Path files) throws IOException {
         this.files = files;
         this.ca = new TestCa(files, "first-ca");
-    }
-
-    @AfterEach
-    void stopMembers() {
-        this.members.close();
     }
 
     private String[] trusted(String name) throws IOException {

@@ -11,11 +11,9 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
 import io.processhub.support.TestCa.Identity;
-import io.processhub.support.TestCluster;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -23,10 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -66,7 +64,7 @@ class TlsSettingsClusterTest {
     void hazelcastOfTheApplicationFailsTheStart() throws IOException {
         String[] properties = this.ca.issue("a").writeTo(this.files);
         for (Class<?> beans : List.of(OwnConfig.class, OwnInstance.class)) {
-            assertFails(new SpringApplicationBuilder(TlsMembers.Application.class, beans), properties)
+            assertFails(List.of(TlsMembers.Application.class, beans), properties)
                 .hasStackTraceContaining("can protect only the Hazelcast member that it configures itself");
         }
     }
@@ -130,26 +128,18 @@ class TlsSettingsClusterTest {
     }
 
     private static AbstractThrowableAssert<?, ?> assertFails(String... properties) {
-        return assertFails(new SpringApplicationBuilder(TlsMembers.Application.class), properties);
+        return assertFails(List.of(TlsMembers.Application.class), properties);
     }
 
-    private static AbstractThrowableAssert<?, ?> assertFails(SpringApplicationBuilder application,
-            String... properties) {
-        return assertThatThrownBy(
-                () -> TestApplications.run(application, new TestCluster().properties(properties)).close());
-    }
-
-    private static Config config() {
-        TestCluster cluster = new TestCluster();
-        return HazelcastConfigs
-            .of(HazelcastSettings.DEFAULT.withClusterName(cluster.name()).withPorts(cluster.port(), 1));
+    private static AbstractThrowableAssert<?, ?> assertFails(List<Class<?>> sources, String... properties) {
+        return assertThatThrownBy(() -> new TestApplications().start(sources, properties).close());
     }
 
     static class OwnConfig {
 
         @Bean
-        Config hazelcastConfig() {
-            return config();
+        Config hazelcastConfig(Environment environment) {
+            return HazelcastConfigs.of(TestApplications.hazelcastSettings(environment));
         }
 
     }
@@ -157,8 +147,8 @@ class TlsSettingsClusterTest {
     static class OwnInstance {
 
         @Bean(destroyMethod = "shutdown")
-        HazelcastInstance hazelcast() {
-            return Hazelcast.newHazelcastInstance(config());
+        HazelcastInstance hazelcast(Environment environment) {
+            return Hazelcast.newHazelcastInstance(new OwnConfig().hazelcastConfig(environment));
         }
 
     }

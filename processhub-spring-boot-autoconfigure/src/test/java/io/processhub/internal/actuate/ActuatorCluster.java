@@ -1,4 +1,4 @@
-package io.processhub.support;
+package io.processhub.internal.actuate;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.StartOptions;
+import io.processhub.support.TestApplications;
+import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -23,11 +25,11 @@ import static org.awaitility.Awaitility.await;
  * Runs three members with 10,000 children for the duration of a test class. Each member
  * exposes the endpoint.
  */
-public final class ActuatorCluster implements BeforeAllCallback, AfterAllCallback {
+final class ActuatorCluster implements BeforeAllCallback, AfterAllCallback {
 
-    public static final int CHILDREN = 10_000;
+    static final int CHILDREN = 10_000;
 
-    public static final String HUB = "/processhub/default";
+    static final String HUB = "/processhub/default";
 
     private final List<WebMember> members = new ArrayList<>();
 
@@ -55,28 +57,28 @@ public final class ActuatorCluster implements BeforeAllCallback, AfterAllCallbac
         this.members.parallelStream().forEach(WebMember::close);
     }
 
-    public List<WebMember> members() {
+    List<WebMember> members() {
         return this.members;
     }
 
-    public WebMember readOnly() {
+    WebMember readOnly() {
         return this.members.get(0);
     }
 
-    public WebMember writable() {
+    WebMember writable() {
         return this.members.get(2);
     }
 
-    public static Claim.State stateOf(WebMember member, String id) {
+    static Claim.State stateOf(WebMember member, String id) {
         return member.hub().find(id).orElseThrow().claims().getFirst().state();
     }
 
-    public static Stream<String> ids(Response answer) {
+    static Stream<String> ids(Response answer) {
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         return answer.list("children").map((child) -> child.path("id").asString());
     }
 
-    public static String encoded(String text) {
+    static String encoded(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 

@@ -1,4 +1,4 @@
-package io.processhub.support;
+package io.processhub.redundancy;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -18,15 +16,15 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.RedundancyStrategy;
-import io.processhub.StartOptions;
 import io.processhub.StartResult;
 import io.processhub.distribution.ConsistentHashing;
+import io.processhub.support.TestHubs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A test cluster whose replicas all report to one {@link RoleRecorder}. */
-public final class ReplicaHubs extends TestHubs {
+final class ReplicaHubs extends TestHubs {
 
     private final RedundancyStrategy redundancy;
 
@@ -34,20 +32,21 @@ public final class ReplicaHubs extends TestHubs {
 
     private final Map<TestMember, RoleRecorder.MemberToken> places = new HashMap<>();
 
-    public ReplicaHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance) {
+    ReplicaHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy tolerance) {
         super(redundancy, tolerance);
         this.redundancy = redundancy;
     }
 
-    public RoleRecorder record() {
+    RoleRecorder record() {
         return this.record;
     }
 
-    public void join(int count) throws InterruptedException {
-        for (int i = 0; i < count; i++) {
-            RoleRecorder.MemberToken place = new RoleRecorder.MemberToken();
-            this.places.put(join(() -> this.record.workers(place)), place);
-        }
+    @Override
+    public TestMember join() throws InterruptedException {
+        RoleRecorder.MemberToken place = new RoleRecorder.MemberToken();
+        TestMember member = join(() -> this.record.workers(place));
+        this.places.put(member, place);
+        return member;
     }
 
     @Override
@@ -66,16 +65,11 @@ public final class ReplicaHubs extends TestHubs {
         super.awaitBackups();
     }
 
-    public StartResult start(int children) throws Exception {
-        List<ChildSpec> specs = IntStream.range(0, children)
-            .mapToObj((i) -> ChildSpec.of("c" + i, "replica", null))
-            .toList();
-        return members().getFirst().template.startAll(specs, StartOptions.defaults().timeout(Duration.ofSeconds(60)))
-            .get(60, TimeUnit.SECONDS)
-            .orThrow();
+    StartResult start(int children) {
+        return members().getFirst().startAll("c", "replica", children);
     }
 
-    public Map<ChildKey, List<Member>> owners() {
+    Map<ChildKey, List<Member>> owners() {
         TestMember first = members().getFirst();
         List<ChildSpec> specs = first.template.children().stream().map(ChildRecord::spec).toList();
         return new ConsistentHashing().owners(specs, first.hub.members(), this.redundancy.copies(members().size()));
@@ -85,7 +79,7 @@ public final class ReplicaHubs extends TestHubs {
      * Wait until every replica runs on an owner with the expected claim, and all views
      * agree.
      */
-    public void awaitOnOwners(int children) {
+    void awaitOnOwners(int children) {
         await().pollInterval(Duration.ofMillis(100)).untilAsserted(() -> {
             Map<ChildKey, Set<MemberId>> due = new HashMap<>();
             owners().forEach((key, owning) -> due.put(key, ids(owning)));

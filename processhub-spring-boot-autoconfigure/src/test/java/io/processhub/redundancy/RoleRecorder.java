@@ -1,4 +1,4 @@
-package io.processhub.support;
+package io.processhub.redundancy;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.Role;
 import io.processhub.RoleAware;
+import io.processhub.support.TestChildTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * a violation if a child has two active replicas, or an active replica with a stale
  * epoch.
  */
-public final class RoleRecorder {
+final class RoleRecorder {
 
     private final Map<ChildKey, Map<Replica, Role>> replicas = new HashMap<>();
 
