@@ -82,7 +82,8 @@ class DistributionStrategiesClusterTest {
                 .isEqualTo(second.template.withMetadata("tenant", "acme"));
 
             hubs.join();
-            assertThat(hubs.awaitRunning(2)).containsEntry(ChildKey.of("c1"), second.id());
+            await().during(Duration.ofMillis(200))
+                .untilAsserted(() -> assertThat(hubs.awaitRunning(2)).containsEntry(ChildKey.of("c1"), second.id()));
             hubs.kill(second);
             await().until(() -> first.template.find("c1").filter(ChildRecord::isPending).isPresent());
             assertThat(hubs.running()).containsOnlyKeys(ChildKey.of("c0"));
@@ -139,7 +140,8 @@ class DistributionStrategiesClusterTest {
             assertThat(shares(before).values()).hasSize(3).allSatisfy((share) -> assertThat(share).isGreaterThan(20));
             hubs.join();
             await().until(() -> hubs.members().stream().allMatch((member) -> knowsLoads(member, 4)));
-            assertThat(hubs.awaitRunning(600)).isEqualTo(before);
+            await().during(Duration.ofMillis(200))
+                .untilAsserted(() -> assertThat(hubs.awaitRunning(600)).isEqualTo(before));
             TestMember victim = hubs.members().get(1);
             hubs.kill(victim);
             Map<ChildKey, MemberId> after = hubs.awaitRunning(600);

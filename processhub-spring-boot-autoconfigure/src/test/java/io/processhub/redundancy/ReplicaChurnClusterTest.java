@@ -72,7 +72,7 @@ class ReplicaChurnClusterTest {
             throws Exception {
         Replication standby = new Replication(factor, Model.ACTIVE_PASSIVE, Signal.ALL);
         try (ReplicaHubs hubs = new ReplicaHubs(standby, tolerance)) {
-            hubs.disableQuarantine();
+            hubs.withShortLease().disableQuarantine();
             hubs.join(MOST);
             hubs.awaitVotes();
             hubs.start(children);

@@ -10,20 +10,18 @@ import io.processhub.ChildProcess;
 import io.processhub.Hook;
 import io.processhub.HookRegistry;
 import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.ProcessHubTemplate;
 
 import org.springframework.beans.factory.annotation.Qualifier;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 
 /** An application with two hubs, {@code prices} and {@code games}. */
-@SpringBootConfiguration
-@EnableAutoConfiguration
+@PlainApplication
 @Import({ TwoHubsApplication.Feed.class, TwoHubsApplication.Room.class, TwoHubsApplication.InjectedBeans.class,
         TwoHubsApplication.EventRecorder.class })
 public class TwoHubsApplication {

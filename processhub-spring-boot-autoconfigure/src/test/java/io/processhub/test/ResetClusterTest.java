@@ -42,9 +42,10 @@ class ResetClusterTest {
     @CsvSource({ "none, divergence", "jdbc, divergence", "jdbc, database" })
     void nothingOfAnEarlierTestRemains(String store, String strategy) {
         ConfigurableApplicationContext context = this.applications.start(Counters.class,
-                "processhub.cluster.join.mode=single", "processhub.durability.store=" + store,
-                "processhub.partition-tolerance.strategy=" + strategy, "test.database=jdbc:h2:mem:" + UUID.randomUUID(),
-                "processhub.children[0].id=configured", "processhub.children[0].type=ordinary");
+                "processhub.cluster.join.mode=single", "processhub.lease-duration=1s",
+                "processhub.durability.store=" + store, "processhub.partition-tolerance.strategy=" + strategy,
+                "test.database=jdbc:h2:mem:" + UUID.randomUUID(), "processhub.children[0].id=configured",
+                "processhub.children[0].type=ordinary");
         ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
         JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
         for (long test = 1; test <= 3; test++) {

@@ -12,7 +12,9 @@ import io.processhub.Claim;
 import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.actuate.HubHealthAutoConfiguration;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
@@ -20,8 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -50,16 +51,18 @@ class DifferingSettingsClusterTest {
         startChildren(eldest);
         ConfigurableApplicationContext other = start(name + "=64");
         assertOwnersAgree(eldest, other, 1);
-        assertThat(eldest.getBean(Hub.class).differingSettings()).singleElement()
-            .asString()
-            .startsWith(name + " is 256 here and 64 on ");
-        assertThat(other.getBean(Hub.class).differingSettings()).singleElement()
-            .asString()
-            .startsWith(name + " is 64 here and 256 on ");
-        assertThat(output).containsOnlyOnce(name + " is 256 here and 64 on ")
-            .containsOnlyOnce(name + " is 64 here and 256 on ");
-        assertThat(TestApplications.health(other).getDetails()).containsEntry("differingSettings",
-                other.getBean(Hub.class).differingSettings());
+        await().untilAsserted(() -> {
+            assertThat(eldest.getBean(Hub.class).differingSettings()).singleElement()
+                .asString()
+                .startsWith(name + " is 256 here and 64 on ");
+            assertThat(other.getBean(Hub.class).differingSettings()).singleElement()
+                .asString()
+                .startsWith(name + " is 64 here and 256 on ");
+            assertThat(output).containsOnlyOnce(name + " is 256 here and 64 on ")
+                .containsOnlyOnce(name + " is 64 here and 256 on ");
+            assertThat(TestApplications.health(other).getDetails()).containsEntry("differingSettings",
+                    other.getBean(Hub.class).differingSettings());
+        });
         eldest.close();
         await().untilAsserted(() -> assertThat(other.getBean(Hub.class).differingSettings()).isEmpty());
         assertThat(TestApplications.health(other).getDetails()).doesNotContainKey("differingSettings");
@@ -128,8 +131,8 @@ class DifferingSettingsClusterTest {
                     (row) -> row.claims().stream().map(Claim::member).sorted().toList()));
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
+    @ImportAutoConfiguration(HubHealthAutoConfiguration.class)
     @Import(SleepingChild.class)
     static class Application {
 

@@ -22,7 +22,7 @@ class TradesClusterTest {
                 .join()
                 .orThrow();
             TestMember first = cluster.awaitRunning("EUR/USD");
-            await().until(() -> position(first) > 100);
+            await().until(() -> position(first) > 200);
             cluster.kill(first);
             TestMember second = cluster.awaitRunningElsewhere("EUR/USD", first);
             assertThat(position(second)).isGreaterThan(50);

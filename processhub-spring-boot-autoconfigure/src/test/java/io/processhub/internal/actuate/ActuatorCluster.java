@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
+import io.processhub.Member;
 import io.processhub.StartOptions;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
@@ -22,16 +23,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Runs three members with 10,000 children for the duration of a test class. Each member
+ * Runs three members with many children for the duration of a test class. Each member
  * exposes the endpoint.
  */
 final class ActuatorCluster implements BeforeAllCallback, AfterAllCallback {
 
-    static final int CHILDREN = 10_000;
-
     static final String HUB = "/processhub/default";
 
     private final List<WebMember> members = new ArrayList<>();
+
+    private final int children;
+
+    ActuatorCluster(int children) {
+        this.children = children;
+    }
 
     @Override
     public void beforeAll(ExtensionContext context) {
@@ -39,7 +44,9 @@ final class ActuatorCluster implements BeforeAllCallback, AfterAllCallback {
         this.members.add(WebMember.start(cluster, "processhub.cluster.labels.parks=here"));
         this.members.add(WebMember.start(cluster, "management.endpoint.processhub.show-values=always"));
         this.members.add(WebMember.start(cluster, "management.endpoint.processhub.access=unrestricted"));
-        List<ChildSpec> specs = new ArrayList<>(IntStream.range(0, CHILDREN - 2)
+        await().until(() -> this.members.stream()
+            .allMatch((member) -> member.hub().members().stream().filter(Member::isUp).count() == 3));
+        List<ChildSpec> specs = new ArrayList<>(IntStream.range(0, this.children - 2)
             .mapToObj((i) -> ChildSpec.of("c%05d".formatted(i), "idle", new WebMember.Idle.Args("s3cret", 1)))
             .map((spec) -> spec.key().value().endsWith("42") ? spec.tag("fx").metadata("tenant", "acme") : spec)
             .toList());
@@ -48,8 +55,8 @@ final class ActuatorCluster implements BeforeAllCallback, AfterAllCallback {
         // restart count.
         specs.add(ChildSpec.of("parked", "doomed", null).requireLabel("parks", "here"));
         readOnly().hub().startAll(specs, StartOptions.defaults().timeout(Duration.ofSeconds(60))).join().orThrow();
-        this.members.forEach((member) -> await().until(() -> member.hub().members().size() == 3
-                && member.hub().children().size() == CHILDREN && stateOf(member, "parked") == Claim.State.FAILED));
+        this.members.forEach((member) -> await().until(() -> !member.hub().isLocked()
+                && member.hub().children().size() == this.children && stateOf(member, "parked") == Claim.State.FAILED));
     }
 
     @Override

@@ -108,6 +108,7 @@ class HangingChildClusterTest {
                 .withCauseInstanceOf(ChildCallException.class);
             await().until(() -> this.server.clients.get() == instances);
             assertThat(hub.ask("a", "next", String.class).join()).isEqualTo("done");
+            assertThat(this.server.clients).hasValue(instances);
         });
     }
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-import static io.processhub.internal.actuate.ActuatorCluster.CHILDREN;
 import static io.processhub.internal.actuate.ActuatorCluster.HUB;
 import static io.processhub.internal.actuate.ActuatorCluster.encoded;
 import static io.processhub.internal.actuate.ActuatorCluster.ids;
@@ -27,8 +26,10 @@ import static org.awaitility.Awaitility.await;
  */
 class HubEndpointClusterTest {
 
+    private static final int CHILDREN = 10_000;
+
     @RegisterExtension
-    static final ActuatorCluster CLUSTER = new ActuatorCluster();
+    static final ActuatorCluster CLUSTER = new ActuatorCluster(CHILDREN);
 
     @Test
     void overviewSummarizesHub() {

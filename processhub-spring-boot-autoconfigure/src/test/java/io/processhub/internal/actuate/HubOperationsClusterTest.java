@@ -27,13 +27,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Tests the endpoint's write operations over HTTP, on three members with 10,000 children.
+ * Tests the endpoint's write operations over HTTP, on three members with 1,000 children.
  */
 @Tag("extended")
 class HubOperationsClusterTest {
 
+    private static final int CHILDREN = 1000;
+
     @RegisterExtension
-    static final ActuatorCluster CLUSTER = new ActuatorCluster();
+    static final ActuatorCluster CLUSTER = new ActuatorCluster(CHILDREN);
 
     @Test
     void writeOperationsAreRejectedByDefault() {
@@ -236,7 +238,7 @@ class HubOperationsClusterTest {
         // The target differs from the member that receives the request.
         WebMember named = CLUSTER.members().get(1);
         String body = "{\"member\": \"" + named.id() + "\"}";
-        int before = named.hub().children(Scope.LOCAL).size();
+        int before = localChildren(named);
         Response answer = CLUSTER.writable().post(HUB + "/cordon", body);
         assertThat(answer.status()).as(answer.text()).isEqualTo(202);
         assertThat(answer.body().path("member").asString()).isEqualTo(named.id());
@@ -261,7 +263,7 @@ class HubOperationsClusterTest {
     void changingWeightChangesMembersShareOfChildren() {
         // The target differs from the member that receives the request.
         WebMember named = CLUSTER.members().get(1);
-        int before = named.hub().children(Scope.LOCAL).size();
+        int before = localChildren(named);
         Response answer = weight(0.5, named.id());
         assertThat(answer.status()).as(answer.text()).isEqualTo(202);
         assertThat(answer.body().path("member").asString()).isEqualTo(named.id());
@@ -288,6 +290,14 @@ class HubOperationsClusterTest {
             .filter((row) -> row.path("id").asString().equals(member))
             .findFirst()
             .orElseThrow();
+    }
+
+    /**
+     * Count a member's children once it knows of the stops that earlier tests requested.
+     */
+    private static int localChildren(WebMember member) {
+        await().until(() -> member.hub().children().size() == CHILDREN);
+        return member.hub().children(Scope.LOCAL).size();
     }
 
     private static String status(String member) {

@@ -29,7 +29,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Stalled children of a real hub appear in its log, meters and health details. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("extended")
+@Tag("long")
 class StalledChildrenActuatorClusterTest {
 
     @Test

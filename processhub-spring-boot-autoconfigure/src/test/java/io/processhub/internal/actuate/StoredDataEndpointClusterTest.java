@@ -343,6 +343,7 @@ class StoredDataEndpointClusterTest {
         assertThat(response.detail()).contains("expected");
     }
 
+    @Tag("long")
     @Test
     void blockedCallIsShownOnEveryMemberUntilItReturns() {
         CompletableFuture<Boolean> released = new CompletableFuture<>();

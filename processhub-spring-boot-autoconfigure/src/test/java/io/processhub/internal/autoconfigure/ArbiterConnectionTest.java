@@ -206,9 +206,9 @@ class ArbiterConnectionTest {
                 + " and trim(query) = 'commit'", this.user);
     }
 
+    /** Wait for less than the 30 s for which the pool blocks when it is exhausted. */
     private void awaitResponse() {
-        await().pollDelay(Duration.ZERO)
-            .atMost(Duration.ofSeconds(15))
+        await().atMost(Duration.ofSeconds(25))
             .untilAsserted(() -> assertThat(this.arbiter.ask(new CallArbiter(-1, null, Duration.ZERO)))
                 .succeedsWithin(Duration.ofSeconds(5)));
     }

@@ -70,7 +70,8 @@ class DatabasePresetClusterTest {
     @Tag("extended")
     @Test
     void theRowsInACopyOfTheDatabaseAreNeverDialed() {
-        String plain = "processhub.cluster.ssl.generate-keys=false";
+        String[] plain = { "processhub.cluster.ssl.generate-keys=false", "processhub.lease-duration=1s",
+                "processhub.partition-tolerance.database.lone-outage=3s" };
         ProcessHubTemplate production = this.cluster.startHub(Worker.class, plain);
         try (TestApplications copy = TestApplications.withPreset(H2Databases.url())) {
             this.cluster.jdbc().queryForList("script", String.class).forEach(copy.jdbc()::execute);
@@ -80,6 +81,7 @@ class DatabasePresetClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void twoClustersWithoutThePresetReportEachOther(@TempDir Path directory, CapturedOutput output) {
         try (TestApplications old = TestApplications.withPreset("jdbc:h2:file:" + directory.resolve("shared"),

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -122,17 +121,12 @@ class HubContextClusterTest {
     }
 
     @Test
-    void eventsReachListenersThoughOneOfThemThrows() throws InterruptedException {
+    void eventsReachListenersThoughOneOfThemThrows() {
         ConfigurableApplicationContext application = application("processhub.restart.max-restarts=0");
         ProcessHubTemplate hub = application.getBean(ProcessHubTemplate.class);
         hub.start(ChildSpec.of("a", Failing.class)).join().orThrow();
         Events events = application.getBean(Events.class);
-        ProcessHubEvent event;
-        do {
-            event = events.received.poll(10, TimeUnit.SECONDS);
-        }
-        while (event != null && !(event instanceof ProcessHubEvent.ChildParked));
-        assertThat(event).isInstanceOf(ProcessHubEvent.ChildParked.class);
+        await().until(() -> events.received.stream().anyMatch(ProcessHubEvent.ChildParked.class::isInstance));
         assertThat(hub.isAlive()).isTrue();
     }
 

@@ -13,6 +13,7 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.HazelcastBackups;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.hazelcast.autoconfigure.HazelcastAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
@@ -52,8 +54,8 @@ class ZonesClusterTest {
         this.applications.close();
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void statesAreLostWithoutZones() {
         start(Application.class, List.of("", "", ""));
         assertThat(statesAfterKilling(2)).isLessThan(300);
@@ -154,13 +156,14 @@ class ZonesClusterTest {
         return config;
     }
 
-    @EnableAutoConfiguration
+    @PlainApplication
     @Import(Note.class)
     static class Application {
 
     }
 
     @Import(Application.class)
+    @ImportAutoConfiguration(HazelcastAutoConfiguration.class)
     static class WithConfig {
 
         @Bean

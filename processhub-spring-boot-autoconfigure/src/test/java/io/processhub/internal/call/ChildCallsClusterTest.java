@@ -147,7 +147,7 @@ class ChildCallsClusterTest {
     void slowCallTimesOutAndNextCallSucceeds() {
         oneOnEach().parallelStream().forEach((id) -> {
             LedgerApi ledger = caller().template.client(LedgerApi.class, id);
-            assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> ledger.sleep(Duration.ofSeconds(4)))
+            assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> ledger.sleep(Duration.ofSeconds(2)))
                 .withMessageContaining("it may have been executed or may still be")
                 .satisfies((ex) -> assertThat(ex.reason()).isEqualTo(Reason.TIMED_OUT));
             assertThat(ledger.add(new Entry(id, "c", 1))).isEqualTo(1);

@@ -109,7 +109,7 @@ class DeadlockClusterTest {
             "concurrent, client:concurrent slow end" })
     void callsThatCanCompleteAreLeftAlone(String id, String script) {
         assertThat(send(id, script).join()).isIn("told", "end");
-        await().until(() -> executed.stream().anyMatch((step) -> step.endsWith(" end")));
+        await().until(() -> executed.stream().anyMatch((step) -> step.matches("\\w+ (slow )?end")));
     }
 
     @Test

@@ -109,7 +109,7 @@ class ActingClaimTest {
         saveOnOtherMember(0, 40);
         this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
         await().until(() -> this.store.opens() == 1);
-        assertThat(this.beans).isEmpty();
+        await().during(Duration.ofMillis(200)).untilAsserted(() -> assertThat(this.beans).isEmpty());
         this.store.release();
         running();
         assertThat(this.beans.getFirst().value()).isEqualTo(40);

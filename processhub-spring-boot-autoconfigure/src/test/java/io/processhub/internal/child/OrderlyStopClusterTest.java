@@ -95,7 +95,7 @@ class OrderlyStopClusterTest {
             assertIoFinishes(first.getBean(ProcessHubTemplate.class), strategy, () -> {
                 leaving.pauseMoves(true);
                 members.start(Application.class, "processhub.migration.strategy=" + strategy);
-                await().atMost(WAIT).until(() -> leaving.members().stream().filter((m) -> m.isUp()).count() == 2);
+                await().until(() -> leaving.members().stream().filter((m) -> m.isUp()).count() == 2);
                 leaving.drain();
             });
         }
@@ -230,14 +230,13 @@ class OrderlyStopClusterTest {
     @Test
     void aLostLeaseInterruptsIoAtOnceEvenDuringAnOrderlyStop() throws Exception {
         String[] properties = { "processhub.partition-tolerance.strategy=static-quorum",
-                "processhub.partition-tolerance.static-quorum.quorum-size=2" };
+                "processhub.partition-tolerance.static-quorum.quorum-size=2", "processhub.lease-duration=1s" };
         try (TestApplications members = new TestApplications(); Server server = new Server()) {
             ConfigurableApplicationContext first = members.start(Application.class, properties);
             ConfigurableApplicationContext second = members.start(Application.class, properties);
             ProcessHubTemplate staying = first.getBean(ProcessHubTemplate.class);
             second.getBean(Hub.class).cordon(true);
-            await().atMost(WAIT)
-                .until(() -> staying.quorum().held() && staying.members().stream().anyMatch((m) -> !m.isUp()));
+            await().until(() -> staying.quorum().held() && staying.members().stream().anyMatch((m) -> !m.isUp()));
             Script running = start(staying, "running", Duration.ofHours(1), (_) -> server.request());
             Script stopping = start(staying, "stopping", Duration.ofHours(1), (_) -> server.request());
             staying.stop("stopping");
@@ -328,7 +327,7 @@ class OrderlyStopClusterTest {
         }
 
         void awaitStopRequest() {
-            await().pollInterval(10, TimeUnit.MILLISECONDS).atMost(WAIT).until(() -> !this.child.join().isActive());
+            await().pollInterval(10, TimeUnit.MILLISECONDS).until(() -> !this.child.join().isActive());
         }
 
     }

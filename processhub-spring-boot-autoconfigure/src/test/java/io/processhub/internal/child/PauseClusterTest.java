@@ -227,7 +227,8 @@ class PauseClusterTest {
             clock.advance(Duration.ofHours(3));
 
             await().until(() -> timed.fired.containsAll(List.of("control", "@schedule/control")));
-            assertThat(timed.fired).doesNotContainAnyElementsOf(ids);
+            await().during(Duration.ofMillis(200))
+                .untilAsserted(() -> assertThat(timed.fired).doesNotContainAnyElementsOf(ids));
             assertThat(ScheduleStatus.of(hub)).extracting(ScheduleStatus::unavailable)
                 .contains("The schedule is paused");
             assertThat(cluster.members().getFirst().bean(HubSchedules.class).stats())

@@ -4,7 +4,6 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Also detects a version of Reactor whose stack frames have changed. */
@@ -20,8 +19,7 @@ class ThreadActivityTest {
         Thread thread = Thread.ofVirtual().uncaughtExceptionHandler((_, _) -> {
         }).start(wait);
         try {
-            await().until(() -> thread.getState() == Thread.State.WAITING);
-            assertThat(ThreadActivity.of(thread)).isEqualTo(expected);
+            await().until(() -> thread.getState() == Thread.State.WAITING && ThreadActivity.of(thread) == expected);
         }
         finally {
             thread.interrupt();

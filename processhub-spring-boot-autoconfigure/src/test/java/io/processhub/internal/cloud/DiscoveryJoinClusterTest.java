@@ -14,17 +14,22 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.cloud.HubDiscoveryAutoConfiguration;
+import io.processhub.internal.hazelcast.HazelcastMember;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TrackedChild;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.client.CommonsClientAutoConfiguration;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
@@ -79,10 +84,12 @@ class DiscoveryJoinClusterTest {
 
     @Tag("extended")
     @Test
-    void childrenWaitUntilRegistryListsBothMembers() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void childrenWaitUntilRegistryListsBothMembers(CapturedOutput output) {
         startAll(2, Late.class, "processhub.cluster.join.mode=discovery-client");
-        await().until(() -> instances().size() == 2);
-        assertThat(instances()).allSatisfy((one) -> assertThat(one.getCluster().getMembers()).hasSize(1));
+        await()
+            .until(() -> output.getOut().lines().filter((line) -> line.contains("Waiting for 2 members")).count() >= 2);
+        assertThat(instances()).hasSize(2).allSatisfy((one) -> assertThat(one.getCluster().getMembers()).hasSize(1));
         assertThat(TrackedChild.peaks(this.name)).isEmpty();
         this.ports.stream().limit(2).map(TestCluster::port).forEach(LateRegistry.PORTS::add);
         awaitOneCluster(2);
@@ -142,6 +149,11 @@ class DiscoveryJoinClusterTest {
     /** An application whose service registry is initially empty. */
     @Import(TrackedChild.class)
     static class Late {
+
+        @Bean
+        HazelcastMember.Starter starter() {
+            return (config) -> HazelcastMember.start(HazelcastMembers.mergeQuickly(config));
+        }
 
         @Bean
         LateRegistry lateRegistry() {

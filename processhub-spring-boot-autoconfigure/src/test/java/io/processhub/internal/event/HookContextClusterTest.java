@@ -48,9 +48,10 @@ class HookContextClusterTest {
                     () -> assertThat(application.byListener).containsExactlyInAnyOrderElementsOf(application.byHook));
             // ChildStarted is published by the child itself. All other events have a
             // single order.
-            assertThat(application.byListener).filteredOn((event) -> !event.equals("ChildStarted"))
-                .containsExactlyElementsOf(
-                        application.byHook.stream().filter((event) -> !event.equals("ChildStarted")).toList());
+            await().untilAsserted(
+                    () -> assertThat(application.byListener).filteredOn((event) -> !event.equals("ChildStarted"))
+                        .containsExactlyElementsOf(
+                                application.byHook.stream().filter((event) -> !event.equals("ChildStarted")).toList()));
             assertThat(context.getBean(HookRegistry.class).hooks()).extracting(Hook::id).containsExactly("all");
         });
     }

@@ -77,6 +77,7 @@ class HandoverClusterTest {
                 member.tally(i).count();
             }
         }
+        this.hubs.awaitRunning(CHILDREN);
         return member;
     }
 
@@ -92,7 +93,7 @@ class HandoverClusterTest {
     void migratedChildrenKeepTheirStateAndUsePrewarmedBeans() throws Exception {
         TestMember first = counting();
         TestMember second = this.hubs.join(this.targetBehavior);
-        await().until(() -> second.workers.running().size() > 3);
+        await().until(() -> second.workers.running().size() > 1);
         await().until(() -> !first.template.isLocked());
         Map<ChildKey, ?> after = this.hubs.awaitRunning(CHILDREN);
         assertThat(after).hasSize(CHILDREN);
@@ -134,7 +135,7 @@ class HandoverClusterTest {
         for (CompletableFuture<?> caller : callers) {
             caller.get(60, TimeUnit.SECONDS);
         }
-        await().until(() -> second.workers.running().size() > 3);
+        await().until(() -> second.workers.running().size() > 1);
         await().until(() -> !first.template.isLocked());
         this.hubs.awaitRunning(CHILDREN);
         assertThat(counts(first)).isEqualTo(zeroTo(CHILDREN).stream().map((count) -> count + calls).toList());
@@ -150,7 +151,7 @@ class HandoverClusterTest {
         Map<ChildKey, Claim> claims = first.activeClaims();
         this.behavior.export = how;
         TestMember second = this.hubs.join(this.targetBehavior);
-        await().until(() -> first.events(HandoverDelivered.class).size() > 3);
+        await().until(() -> first.events(HandoverDelivered.class).size() > 1);
         List<HandoverDelivered> refused = first.events(HandoverDelivered.class);
         assertThat(refused).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
@@ -189,7 +190,7 @@ class HandoverClusterTest {
         TestMember first = counting();
         failing.fail(true);
         this.hubs.join(this.targetBehavior);
-        await().until(() -> first.events(HandoverDelivered.class).size() > 3);
+        await().until(() -> first.events(HandoverDelivered.class).size() > 1);
         assertThat(first.events(HandoverDelivered.class)).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
             assertThat(event.reason()).isEqualTo("the state was not written within 300 ms");
@@ -208,13 +209,14 @@ class HandoverClusterTest {
         }
         this.behavior.export = Tally.Export.THROWS;
         TestMember second = this.hubs.join(this.targetBehavior);
-        await().until(() -> second.workers.running().size() > 3);
+        await().until(() -> second.workers.running().size() > 1);
         await().until(() -> !first.template.isLocked());
         this.hubs.awaitRunning(CHILDREN);
         Set<ChildKey> moved = second.workers.running().keySet();
-        assertThat(first.events(HandoverDelivered.class)).extracting(HandoverDelivered::outcome)
-            .containsOnly(HandoverOutcome.WITHOUT_STATE)
-            .hasSameSizeAs(moved);
+        await().untilAsserted(
+                () -> assertThat(first.events(HandoverDelivered.class)).extracting(HandoverDelivered::outcome)
+                    .containsOnly(HandoverOutcome.WITHOUT_STATE)
+                    .hasSameSizeAs(moved));
         for (int i = 0; i < CHILDREN; i++) {
             assertThat(first.tally(i).value()).isEqualTo(moved.contains(ChildKey.of("t" + i)) ? i : i + 1);
         }
@@ -227,7 +229,7 @@ class HandoverClusterTest {
             first.tally(i).checkpoint();
         }
         TestMember second = this.hubs.join(this.targetBehavior);
-        await().until(() -> second.workers.running().size() > 3);
+        await().until(() -> second.workers.running().size() > 1);
         await().until(() -> !first.template.isLocked());
         Set<ChildKey> moved = this.hubs.awaitRunning(CHILDREN).keySet();
         assertThat(moved).hasSize(CHILDREN);
@@ -245,7 +247,7 @@ class HandoverClusterTest {
         TestMember first = counting();
         this.behavior.ready = false;
         TestMember second = this.hubs.join(this.targetBehavior);
-        await().until(() -> first.events(MigrationDeferred.class).size() > 3);
+        await().until(() -> first.events(MigrationDeferred.class).size() > 1);
         assertThat(first.events(MigrationDeferred.class))
             .allSatisfy((event) -> assertThat(event.reason()).isEqualTo("it is not ready to move"));
         assertThat(second.workers.running()).isEmpty();

@@ -100,7 +100,8 @@ class LateCheckpointClusterTest {
     void childResumesFromFinalCheckpointAfterQuorumIsRegained() throws Exception {
         BlockingQueue<Integer> begun = new LinkedBlockingQueue<>();
         try (TestHubs hubs = new TestHubs(RestartPolicy.DEFAULT, new Guided(false), new Singularity(),
-                new StaticQuorum(2, false), new PubSub(), new ColdSwap())) {
+                new StaticQuorum(2, false), new PubSub(), new ColdSwap())
+            .withShortLease()) {
             TestMember member = hubs.join("late", (_) -> new CheckpointOnStop(begun));
             TestMember other = hubs.join();
             hubs.awaitVotes();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import static org.awaitility.Awaitility.await;
 
 /** Tests a brief network failure while partitions are migrating to a joining member. */
-@Tag("extended")
+@Tag("long")
 class LostMigrationClusterTest {
 
     /**

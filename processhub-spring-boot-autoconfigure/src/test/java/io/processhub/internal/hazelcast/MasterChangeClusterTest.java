@@ -19,7 +19,7 @@ class MasterChangeClusterTest {
         try (HazelcastMembers members = new HazelcastMembers(2)) {
             Node successor = Accessors.getNode(members.get(1));
             MigrationManager migrations = successor.partitionService.getMigrationManager();
-            assertThat(migrations.getMigrationQueueSize()).isZero();
+            await().until(() -> migrations.getMigrationQueueSize() == 0);
 
             // After a pause, at most one more task runs. The others stay in the queue.
             migrations.pauseMigration();

@@ -74,7 +74,8 @@ class BrokenStrategiesClusterTest {
                 breakable(RedundancyStrategy.class, new Singularity()),
                 breakable(PartitionToleranceStrategy.class, partitionTolerance),
                 breakable(SynchronizationStrategy.class, new PubSub(Duration.ofMillis(500))),
-                breakable(MigrationStrategy.class, new ColdSwap()));
+                breakable(MigrationStrategy.class, new ColdSwap()))
+            .withShortLease();
     }
 
     @Test
@@ -112,7 +113,7 @@ class BrokenStrategiesClusterTest {
             this.broken.add(MigrationStrategy.class);
             TestMember second = hubs.join();
             await().until(() -> output.getOut().contains("broken MigrationStrategy"));
-            await().until(() -> first.workers.running().size() == CHILDREN);
+            await().during(Duration.ofMillis(200)).until(() -> first.workers.running().size() == CHILDREN);
             this.broken.clear();
             await().until(() -> !second.workers.running().isEmpty());
             hubs.awaitRunning(CHILDREN);

@@ -90,7 +90,7 @@ class FirstStartClusterTest {
 
     @Test
     void childStoppedWhileMemberAwaitsQuorumStaysStopped(CapturedOutput output) throws Exception {
-        try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
+        try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false)).withShortLease()) {
             TestMember first = hubs.join();
             begin(first, "a", "b", "c");
             await().untilAsserted(() -> assertThat(output).contains("Waiting for a quorum to start 3 children"));

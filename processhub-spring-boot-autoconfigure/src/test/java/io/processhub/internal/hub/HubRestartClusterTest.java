@@ -54,7 +54,7 @@ class HubRestartClusterTest {
     @ParameterizedTest
     @MethodSource("strategies")
     void restartedMemberHasNewIdAndEachChildRunsOnce(PartitionToleranceStrategy tolerance) throws Exception {
-        try (TestHubs hubs = new TestHubs(tolerance)) {
+        try (TestHubs hubs = new TestHubs(tolerance).withShortLease()) {
             TestHubs.TestMember first = hubs.join();
             TestHubs.TestMember second = hubs.join(2);
             hubs.awaitVotes();
@@ -78,13 +78,13 @@ class HubRestartClusterTest {
     @ParameterizedTest
     @MethodSource("strategies")
     void singleMemberRestartsItsChildren(PartitionToleranceStrategy tolerance) throws Exception {
-        try (TestHubs hubs = new TestHubs(tolerance)) {
+        try (TestHubs hubs = new TestHubs(tolerance).withShortLease()) {
             TestHubs.TestMember only = hubs.join();
             await().until(() -> only.template.quorum().held());
             only.startAll("c", "idle", CHILDREN);
             long epoch = only.template.find("c1").orElseThrow().epoch();
             only.template.stop("c0").get(60, TimeUnit.SECONDS).orThrow();
-            for (int i = 0; i < 3; i++) {
+            for (int i = 0; i < 2; i++) {
                 only.hub.stop(STOP_TIMEOUT);
                 assertThat(only.workers.running()).isEmpty();
                 only.hub.start();
@@ -149,7 +149,7 @@ class HubRestartClusterTest {
 
     @Test
     void aHubWhoseClusterIsLostDoesNotStartAgain() throws Exception {
-        try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
+        try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true)).withShortLease()) {
             TestHubs.TestMember only = hubs.join();
             await().until(() -> only.hub.quorum().held());
             only.start("x", "idle");

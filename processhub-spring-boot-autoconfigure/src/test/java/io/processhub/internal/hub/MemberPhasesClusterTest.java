@@ -91,7 +91,7 @@ class MemberPhasesClusterTest {
     private void check(List<String> row) {
         held = new CompletableFuture<>();
         released = new CompletableFuture<>();
-        try (TestApplications cluster = TestApplications.withPreset(H2Databases.url());
+        try (TestApplications cluster = TestApplications.withPreset(H2Databases.url(), "processhub.lease-duration=1s");
                 ClusterTestKit kit = TestApplications.kit(Worker.class)) {
             try {
                 check(enter(row.getFirst(), cluster, kit), row.subList(1, row.size()));
@@ -141,7 +141,7 @@ class MemberPhasesClusterTest {
 
     private static Stage loseQuorum(ClusterTestKit kit) {
         kit.properties("test.database=" + H2Databases.url(), "processhub.durability.store=jdbc",
-                "processhub.partition-tolerance.strategy=majority-quorum")
+                "processhub.partition-tolerance.strategy=majority-quorum", "processhub.lease-duration=1s")
             .start(3);
         fill(kit.hub());
         TestMember cutOff = kit.members().getLast();
@@ -181,9 +181,13 @@ class MemberPhasesClusterTest {
         if (expected.get(2).equals("Work")) {
             checkWatches(seen, worker);
         }
-        checkLookup("lookups", expected.get(3), (id) -> member.find(id).isPresent());
+        // Run both at once, because each may wait 10 s for the registry.
+        CompletableFuture<Void> lookups = CompletableFuture.runAsync(
+                () -> checkLookup("lookups", expected.get(3), (id) -> member.find(id).isPresent()),
+                Thread::startVirtualThread);
         checkLookup("lists", expected.get(4),
                 (id) -> member.children().stream().anyMatch((child) -> child.key().value().equals(id)));
+        lookups.join();
         if (!expected.get(2).equals("Work")) {
             assertThat(expected.get(2)).isEqualTo("Wait");
             assertThat(seen).doesNotContain(Optional.empty(), Optional.of(100));
@@ -229,10 +233,11 @@ class MemberPhasesClusterTest {
         assertThat(seen).doesNotContain(Optional.empty());
     }
 
+    @Tag("long")
     @Test
     void aWatchOnACallOnlyMemberWaitsWhileTheOnlyWorkerIsReplaced() {
         try (TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
-                "processhub.partition-tolerance.database.lone-outage=3s")) {
+                "processhub.partition-tolerance.database.lone-outage=3s", "processhub.lease-duration=1s")) {
             ProcessHubTemplate web = cluster.startHub(Web.class, CALL_ONLY);
             ProcessHubTemplate worker = fill(cluster.startHub(Worker.class));
             Queue<Optional<Integer>> seen = new ConcurrentLinkedQueue<>();
@@ -263,7 +268,7 @@ class MemberPhasesClusterTest {
     @Test
     void aWorkerStartsAlthoughTheOnlyOtherWorkerDiesWhileItJoins() {
         try (TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
-                "processhub.partition-tolerance.database.lone-outage=3s")) {
+                "processhub.partition-tolerance.database.lone-outage=3s", "processhub.lease-duration=1s")) {
             ProcessHubTemplate web = cluster.startHub(Web.class, CALL_ONLY);
             HazelcastInstance master = cluster.context(web).getBean(HazelcastInstance.class);
             int port = FixedPlacement.ports();

@@ -97,7 +97,7 @@ class SixMembersClusterTest {
 
         @Override
         public Duration syncInterval() {
-            return Duration.ofMillis(500);
+            return Duration.ofMillis(100);
         }
 
     }

@@ -112,8 +112,14 @@ class SoakClusterTest {
     static Stream<Arguments> everyChildRespondsOnceClusterHasSettled() {
         Replication standby = new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
                 Replication.Signal.NONE);
-        return Stream.of(new Divergence(), new MajorityQuorum(MOST, true), new StaticQuorum(3, false))
-            .flatMap((tolerance) -> Stream.of(arguments(new Singularity(), tolerance), arguments(standby, tolerance)));
+        MajorityQuorum majority = new MajorityQuorum(MOST, true);
+        // Only the long run includes the last four cases.
+        return Stream
+            .of(arguments(new Singularity(), majority), arguments(standby, new Divergence()),
+                    arguments(new Singularity(), new Divergence()), arguments(standby, majority),
+                    arguments(new Singularity(), new StaticQuorum(3, false)),
+                    arguments(standby, new StaticQuorum(3, false)))
+            .limit(LongRun.size(2, 6));
     }
 
     /** Start the cluster. Parallel cases take turns because the JVM has not warmed up. */

@@ -12,6 +12,7 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.support.H2Databases;
@@ -23,9 +24,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,7 +41,7 @@ import static org.awaitility.Awaitility.await;
  * count.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("extended")
+@Tag("long")
 class OutageLogClusterTest {
 
     private static final int CHILDREN = 50;
@@ -183,7 +187,9 @@ class OutageLogClusterTest {
 
     }
 
-    @EnableAutoConfiguration
+    @PlainApplication
+    @ImportAutoConfiguration({ DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
+            TransactionAutoConfiguration.class })
     @Import({ Partner.class, Order.class, Refund.class, Feed.class })
     static class Application {
 

@@ -60,7 +60,7 @@ class DeferredMigrationClusterTest {
             first.startAll("t", "tally", CHILDREN);
             IntStream.range(0, CHILDREN).forEach((i) -> first.tally(i).count());
             TestMember second = hubs.join(this.behavior);
-            await().until(() -> second.workers.running().size() > 3);
+            await().until(() -> second.workers.running().size() > 1);
             hubs.awaitRunning(CHILDREN);
             int moved = second.workers.running().size();
             assertThat(first.events(MigrationDeferred.class).stream().map(MigrationDeferred::key).distinct())

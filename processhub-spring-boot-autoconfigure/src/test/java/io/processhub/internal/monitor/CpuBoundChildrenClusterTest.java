@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
@@ -12,6 +13,8 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
+import io.processhub.PlainApplication;
+import io.processhub.actuate.HubHealthAutoConfiguration;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -20,10 +23,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.context.annotation.Import;
 
+import static io.processhub.support.TestApplications.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,8 +36,6 @@ import static org.awaitility.Awaitility.await;
  */
 @Tag("extended")
 class CpuBoundChildrenClusterTest {
-
-    private static final Duration SOON = Duration.ofSeconds(20);
 
     private static final CountDownLatch INITIALIZED = new CountDownLatch(1);
 
@@ -57,17 +58,17 @@ class CpuBoundChildrenClusterTest {
         ChildSpec[] specs = { ChildSpec.of("a", Listener.class), ChildSpec.of("b", Listener.class),
                 ChildSpec.of("c", Listener.class) };
         cluster.hub().startAll(List.of(specs)).join().orThrow();
-        assertThat(cluster.hub().ask("a", "virtual?", Boolean.class)).succeedsWithin(SOON).isEqualTo(true);
+        assertThat(cluster.hub().ask("a", "virtual?", Boolean.class)).succeedsWithin(LONG).isEqualTo(true);
         TestMember before = cluster.awaitRunning("a");
         TestMember after = cluster.members().stream().filter((member) -> member != before).findFirst().orElseThrow();
-        assertThat(cluster.hub().move("a", after.hub().localMember().id())).succeedsWithin(SOON);
-        assertThat(cluster.hub().ask("a", "virtual?", Boolean.class)).succeedsWithin(SOON).isEqualTo(true);
+        assertThat(cluster.hub().move("a", after.hub().localMember().id())).succeedsWithin(LONG);
+        assertThat(cluster.hub().ask("a", "virtual?", Boolean.class)).succeedsWithin(LONG).isEqualTo(true);
     }
 
     @Test
     void childrenOfKilledMemberAreTakenOver() {
         TestMember third = cluster.join();
-        List<ChildSpec> specs = IntStream.range(0, 20)
+        List<ChildSpec> specs = IntStream.range(0, 60)
             .mapToObj((i) -> ChildSpec.of("orphan" + i, Listener.class))
             .toList();
         cluster.hub().startAll(specs).join().orThrow();
@@ -78,7 +79,7 @@ class CpuBoundChildrenClusterTest {
             .orElseThrow();
         cluster.kill(third);
         cluster.awaitRunningElsewhere(orphan, third);
-        assertThat(cluster.hub().ask(orphan, "virtual?", Boolean.class)).succeedsWithin(SOON).isEqualTo(true);
+        assertThat(cluster.hub().ask(orphan, "virtual?", Boolean.class)).succeedsWithin(LONG).isEqualTo(true);
     }
 
     /** Waiting for class initialization pins the carrier thread without using the CPU. */
@@ -90,7 +91,7 @@ class CpuBoundChildrenClusterTest {
         try {
             cluster.hub().startAll(specs).join().orThrow();
             cluster.hub().start(ChildSpec.of("other", Listener.class)).join().orThrow();
-            assertThat(cluster.hub().ask("other", "virtual?", Boolean.class)).succeedsWithin(SOON).isEqualTo(true);
+            assertThat(cluster.hub().ask("other", "virtual?", Boolean.class)).succeedsWithin(LONG).isEqualTo(true);
         }
         finally {
             INITIALIZED.countDown();
@@ -100,22 +101,22 @@ class CpuBoundChildrenClusterTest {
     @Test
     void callTimeoutsStillFire() {
         cluster.hub().start(ChildSpec.of("deaf", Listener.class)).join().orThrow();
-        assertThat(cluster.hub().ask("deaf", "wait", Boolean.class, Duration.ofSeconds(1))).failsWithin(SOON);
+        assertThat(cluster.hub().ask("deaf", "wait", Boolean.class, Duration.ofSeconds(1))).failsWithin(LONG)
+            .withThrowableOfType(ExecutionException.class);
     }
 
     @Test
     void cpuBoundChildrenAreReportedWithStacks() {
-        await().atMost(SOON)
-            .untilAsserted(() -> assertThat(cluster.members()).anySatisfy(
-                    (member) -> assertThat(TestApplications.health(member.context()).getDetails().get("computing"))
-                        .asString()
-                        .contains("count=", "children=[hog", Hog.class.getName())));
+        await().untilAsserted(() -> assertThat(cluster.members())
+            .anySatisfy((member) -> assertThat(TestApplications.health(member.context()).getDetails().get("computing"))
+                .asString()
+                .contains("count=", "children=[hog", Hog.class.getName())));
     }
 
     @Test
     void computingTypeRunsOnPlatformThreads() {
         cluster.hub().start(ChildSpec.of("planner", RoutePlanner.class)).join().orThrow();
-        assertThat(cluster.hub().ask("planner", "virtual?", Boolean.class)).succeedsWithin(SOON).isEqualTo(false);
+        assertThat(cluster.hub().ask("planner", "virtual?", Boolean.class)).succeedsWithin(LONG).isEqualTo(false);
     }
 
     @HubProcess("hog")
@@ -201,8 +202,8 @@ class CpuBoundChildrenClusterTest {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
+    @ImportAutoConfiguration(HubHealthAutoConfiguration.class)
     @Import({ Hog.class, BlockedOnClassInit.class, Listener.class, RoutePlanner.class })
     static class Application {
 

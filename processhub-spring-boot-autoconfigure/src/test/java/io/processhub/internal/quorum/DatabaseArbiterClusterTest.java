@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.processhub.ProcessHubEvent;
+import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.metrics.HubMeters;
 import io.processhub.internal.runtime.Arbiter;
 import io.processhub.partition.DatabaseArbiter;
@@ -30,6 +31,12 @@ class DatabaseArbiterClusterTest {
 
     private volatile boolean databaseDown;
 
+    /** Use a short removal timeout, which limits how long children stay suspended. */
+    private TestHubs hubs() {
+        return new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)
+            .withLease(new LeaseSettings(Duration.ofSeconds(1), false, Duration.ofSeconds(4)));
+    }
+
     /** Return an arbiter that fails while the database is marked as unavailable. */
     private Arbiter arbiter() {
         Arbiter arbiter = this.database.get();
@@ -39,7 +46,7 @@ class DatabaseArbiterClusterTest {
 
     @Test
     void survivorContinuesAndNextMemberGainsQuorumWithoutWaiting() throws Exception {
-        try (TestHubs hubs = new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)) {
+        try (TestHubs hubs = hubs()) {
             TestMember first = hubs.join();
             first.startAll("c", "idle", CHILDREN);
             TestMember second = hubs.join();
@@ -61,7 +68,7 @@ class DatabaseArbiterClusterTest {
 
     @Test
     void connectedMembersContinueWithoutDatabase() throws Exception {
-        try (TestHubs hubs = new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)) {
+        try (TestHubs hubs = hubs()) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
             hubs.awaitVotes();

@@ -3,7 +3,6 @@ package io.processhub.internal.quorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 import io.processhub.ChildKey;
 import io.processhub.Claim;
@@ -14,7 +13,6 @@ import io.processhub.support.LongRun;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +57,7 @@ class HealingClusterTest {
 
     @Test
     void underQuorumOnlyMajorityRunsChildrenAndMinorityRejoinsWithoutDuplicates() throws Exception {
-        try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
+        try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false)).withShortLease()) {
             TestMember first = startThree(hubs);
             TestMember alone = hubs.members().getLast();
             List<TestMember> others = hubs.members().subList(0, 2);
@@ -69,7 +67,7 @@ class HealingClusterTest {
                 .isThrownBy(() -> alone.template.startAll(TestHubs.specs("alone", "idle", CHILDREN)));
             await().until(() -> runningOn(others) == CHILDREN);
             first.startAll("others", "idle", CHILDREN);
-            await().until(() -> runningOn(others) == 2 * CHILDREN);
+            await().until(() -> runningOn(others) == 2 * CHILDREN && first.activeClaims().size() == 2 * CHILDREN);
             Map<ChildKey, Claim> before = first.activeClaims();
             others.forEach((member) -> this.network.reconnect(member.instance, alone.instance));
             await().until(() -> hubs.members().stream().allMatch((member) -> member.hub.members().size() == 3));
@@ -91,12 +89,14 @@ class HealingClusterTest {
     }
 
     /** Assert that the claim is unchanged or has migrated to the member that rejoined. */
-    private static void assertNotDisplaced(ChildKey key, @Nullable Claim before, Claim after, TestMember back) {
+    private static void assertNotDisplaced(ChildKey key, Claim before, Claim after, TestMember back) {
         if (!after.member().equals(back.id())) {
-            assertThat(after).as("claim of %s", key).isEqualTo(before);
+            assertThat(after).as("claim of %s", key)
+                .returns(before.member(), Claim::member)
+                .returns(before.epoch(), Claim::epoch);
         }
         else {
-            assertThat(after.epoch()).as("epoch of %s", key).isGreaterThan(Objects.requireNonNull(before).epoch());
+            assertThat(after.epoch()).as("epoch of %s", key).isGreaterThan(before.epoch());
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
+import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildCallException;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -18,6 +19,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.UpdateResult;
+import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +43,8 @@ class LostQuorumClusterTest {
         try (ClusterTestKit cluster = TestApplications.kit(Application.class)
             .properties("processhub.partition-tolerance.strategy=majority-quorum",
                     "processhub.partition-tolerance.majority-quorum.initial-cluster-size=2",
-                    "processhub.restart.backoff.initial=1h", "processhub.restart.backoff.max=1h")
+                    "processhub.lease-duration=1s", "processhub.restart.backoff.initial=1h",
+                    "processhub.restart.backoff.max=1h")
             .start(2)) {
             ProcessHubTemplate hub = cluster.hub();
             await().until(() -> hub.quorum().held());
@@ -56,6 +59,8 @@ class LostQuorumClusterTest {
             assertThatThrownBy(() -> hub.ask("down", "ping", String.class, Duration.ofMillis(50)).join())
                 .matches((failure) -> !NoQuorumException.isCauseOf(failure));
 
+            await()
+                .until(() -> HazelcastBackups.areComplete(cluster.members().getLast().bean(HazelcastInstance.class)));
             CompletableFuture<String> waiting = hub.ask("down", "ping", String.class, Duration.ofSeconds(5));
             cluster.kill(cluster.members().getLast());
 

@@ -33,9 +33,9 @@ class PausedMemberClusterTest {
             hubs.awaitVotes();
             List<ChildSpec> specs = TestHubs.specs("c", "counter", 60);
             caller.startAll(specs);
-            await().atMost(SOON).until(() -> !held.workers.running().isEmpty());
+            await().until(() -> !held.workers.running().isEmpty());
             CompletableFuture<Void> over = held.pause.begin();
-            await().atMost(SOON).until(() -> Duration.ZERO.equals(held.hub.vitals().leaseRemaining()));
+            await().until(() -> Duration.ZERO.equals(held.hub.vitals().leaseRemaining()));
             held.workers.running().keySet().forEach((key) -> caller.template.tell(key.value(), "count"));
             await().pollDelay(PAUSE).until(() -> true);
             over.complete(null);

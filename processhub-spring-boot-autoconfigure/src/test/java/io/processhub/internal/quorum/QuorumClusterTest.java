@@ -28,7 +28,7 @@ class QuorumClusterTest {
 
     @Test
     void registryMapRequiresSameQuorumAsVoterSet() throws Exception {
-        try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
+        try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true)).withShortLease()) {
             TestMember first = hubs.join();
             awaitGuards(hubs, 1);
             TestMember second = hubs.join();
@@ -52,7 +52,7 @@ class QuorumClusterTest {
 
     @Test
     void registryMapAlsoRejectsMemberWithoutQuorum() throws Exception {
-        try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false))) {
+        try (TestHubs hubs = new TestHubs(new StaticQuorum(2, false)).withShortLease()) {
             TestMember first = hubs.join();
             TestMember second = hubs.join();
             await().until(() -> first.hub.quorum().held());
@@ -82,7 +82,7 @@ class QuorumClusterTest {
      */
     @Test
     void temporaryRejectionByMapNeitherLosesNorFailsChildren() throws Exception {
-        try (TestHubs hubs = new TestHubs(new StaticQuorum(1, false))) {
+        try (TestHubs hubs = new TestHubs(new StaticQuorum(1, false)).withShortLease()) {
             TestMember member = hubs.join();
             await().until(() -> member.hub.quorum().held());
             start(member, "before");

@@ -52,7 +52,7 @@ class ScalingClusterTest {
 
     @Test
     void staticQuorumOfSevenHoldsWithSevenMembersButNotSix() throws Exception {
-        try (TestHubs hubs = new TestHubs(new StaticQuorum(7, true))) {
+        try (TestHubs hubs = new TestHubs(new StaticQuorum(7, true)).withShortLease()) {
             join(hubs, 6);
             awaitPartitioned(hubs);
             join(hubs, 2);
@@ -68,7 +68,7 @@ class ScalingClusterTest {
 
     @Test
     void dynamicQuorumOfEightyPercentToleratesLosingTwoOfTenButNotThree() throws Exception {
-        try (TestHubs hubs = new TestHubs(new DynamicQuorum(80, Duration.ofHours(1)))) {
+        try (TestHubs hubs = new TestHubs(new DynamicQuorum(80, Duration.ofHours(1))).withShortLease()) {
             join(hubs, 6);
             awaitQuorum(hubs);
             start(hubs);
@@ -83,7 +83,7 @@ class ScalingClusterTest {
 
     @Test
     void majorityOfTenHoldsWithSixMembersButNotFive() throws Exception {
-        try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true))) {
+        try (TestHubs hubs = new TestHubs(new MajorityQuorum(1, true)).withShortLease()) {
             join(hubs, 6);
             awaitVoters(hubs, 4);
             start(hubs);

@@ -125,17 +125,16 @@ class DeliveryQueuesTest {
         this.sameVersion = true;
         Message request = new VotingMessage.LeaseRequest(new MemberId("member"), "node", 1, Term.NONE, null, 0, 0,
                 Map.of());
-        await().pollInterval(Duration.ofMillis(700)).until(() -> {
+        await().pollInterval(Duration.ofMillis(700)).untilAsserted(() -> {
             this.sent.forEach((delivery) -> delivery.confirmation.complete(true));
+            this.sent.clear();
+            this.oneWay.clear();
             send(request);
-            return !this.oneWay.isEmpty();
+            assertThat(this.oneWay).hasSize(1);
+            send(request);
+            assertThat(this.oneWay).hasSize(1);
+            assertThat(this.sent).singleElement().matches((delivery) -> delivery.carries(request));
         });
-        this.sent.clear();
-
-        send(request);
-
-        assertThat(this.oneWay).hasSize(1);
-        assertThat(this.sent).singleElement().matches((delivery) -> delivery.carries(request));
     }
 
     @Test

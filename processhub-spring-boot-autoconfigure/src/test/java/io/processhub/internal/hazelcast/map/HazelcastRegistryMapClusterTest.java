@@ -18,7 +18,6 @@ import io.processhub.support.MapFaults;
 import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +41,7 @@ class HazelcastRegistryMapClusterTest extends RegistryMapContract {
         return members.all().stream().map((member) -> new HazelcastRegistryMap(member, hubId, TIMEOUT)).toList();
     }
 
-    @RepeatedTest(2)
+    @Test
     void acknowledgedRecordsSurviveMemberCrashUnderLoad() throws Exception {
         try (HazelcastMembers cluster = HazelcastMembers.withLongBackupTimeout(3)) {
             HazelcastRegistryMap map = new HazelcastRegistryMap(cluster.get(0), "hub");

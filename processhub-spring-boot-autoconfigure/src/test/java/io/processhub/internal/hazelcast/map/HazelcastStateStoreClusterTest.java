@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
@@ -171,7 +172,8 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
         HazelcastMembers ended = new HazelcastMembers(1);
         ended.close();
         assertThat(new HazelcastStateStore(ended.get(0), "hub").open(claim(1)).toCompletableFuture())
-            .failsWithin(Duration.ofSeconds(5));
+            .failsWithin(TestApplications.LONG)
+            .withThrowableOfType(ExecutionException.class);
     }
 
     @Test

@@ -89,7 +89,8 @@ class TlsClusterTest {
             // This spans many TLS records, and is larger than the connection's buffers.
             String large = "x".repeat(300_000);
             for (String id : IDS) {
-                assertThat(ask(both.getFirst(), id, "CALL-MARKER" + large)).isEqualTo("REPLY-MARKER" + large);
+                assertThat(both).extracting((member) -> ask(member, id, "CALL-MARKER" + large))
+                    .containsOnly("REPLY-MARKER" + large);
             }
             String recorded = toA.recorded() + toB.recorded();
             assertThat(recorded.length()).isGreaterThan(2 * large.length());
@@ -150,6 +151,7 @@ class TlsClusterTest {
                 this.ca.issue("other", "subjectAltName=DNS:b.members.example").writeTo(this.files.resolve("b"), more));
         startChildren(a, b);
         int logged = output.length();
+        long begin = System.nanoTime();
         try (Load load = new Load(a, b); Socket silent = connect(); Socket stalled = connect()) {
             stalled.getOutputStream().write(new byte[] { 22, 3, 3, 1, 0, 1 });
             SSLContext anonymous = SSLContext.getInstance("TLS");
@@ -170,7 +172,8 @@ class TlsClusterTest {
         }
         assertThat(a.childStarts() + b.childStarts()).isEqualTo(IDS.size());
         assertThat(output.getAll().substring(logged).lines().filter((line) -> line.contains("i.p.i.h.t")))
-            .hasSizeBetween(1, 3)
+            .as("at most one warning in 10 s")
+            .hasSizeBetween(1, 1 + (int) Duration.ofNanos(System.nanoTime() - begin).toSeconds() / 10)
             .allMatch((line) -> line.contains("Closed a connection from 127.0.0.1 because the TLS handshake failed"));
         assertThat(output.getAll()).doesNotContain(member.key().lines().toList().get(1));
     }

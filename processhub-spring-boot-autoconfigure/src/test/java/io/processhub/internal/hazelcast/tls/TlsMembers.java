@@ -14,7 +14,10 @@ import io.processhub.ChildProcess;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
+import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.actuate.HubHealthAutoConfiguration;
+import io.processhub.actuate.HubMetricsAutoConfiguration;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.support.HazelcastMembers;
@@ -22,13 +25,15 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.SpringBootConfiguration;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.micrometer.metrics.autoconfigure.MetricsAutoConfiguration;
+import org.springframework.boot.micrometer.metrics.autoconfigure.export.simple.SimpleMetricsExportAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -156,8 +161,10 @@ final class TlsMembers implements AutoCloseable {
 
     }
 
-    @SpringBootConfiguration
-    @EnableAutoConfiguration
+    @PlainApplication
+    @ImportAutoConfiguration({ SslAutoConfiguration.class, HubHealthAutoConfiguration.class,
+            MetricsAutoConfiguration.class, SimpleMetricsExportAutoConfiguration.class,
+            HubMetricsAutoConfiguration.class })
     @Import(Notes.class)
     static class Application {
 

@@ -84,6 +84,7 @@ class TlsMismatchClusterTest {
         assertJoinsBeforeStarting(late, running, correct);
     }
 
+    @Tag("long")
     @Test
     void memberWithAnExpiredCertificateWaitsUntilItIsRenewed(CapturedOutput output) throws IOException {
         Starting running = this.members.start(trusted("a"));
@@ -98,6 +99,7 @@ class TlsMismatchClusterTest {
     }
 
     /** As in a rolling deployment that replaces several members at a time. */
+    @Tag("long")
     @Test
     void severalMisconfiguredMembersDoNotFormAClusterBesideOneThatRuns() throws IOException {
         Starting running = this.members.start(trusted("a"));
