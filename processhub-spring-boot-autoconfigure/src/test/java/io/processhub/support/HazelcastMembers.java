@@ -59,6 +59,12 @@ public final class HazelcastMembers implements AutoCloseable {
                 (config) -> config.setProperty("hazelcast.operation.backup.timeout.millis", "30000"));
     }
 
+    /** Return the configuration of a member that joins no cluster. */
+    public static Config singleMemberConfig() {
+        return HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(FixedPlacement.ports(), 1)
+            .withJoin(HazelcastSettings.Join.SINGLE, List.of()));
+    }
+
     /** Search for other clusters every second instead of every five. */
     public static Config mergeQuickly(Config config) {
         return config.setProperty("hazelcast.merge.first.run.delay.seconds", "1")

@@ -20,7 +20,6 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.test.ConcurrentStartup;
 import io.processhub.test.ClusterTestKit;
 import org.jspecify.annotations.Nullable;
@@ -184,22 +183,13 @@ public final class TestApplications implements AutoCloseable {
      * settings.
      */
     public static Config applicationConfig(Environment environment) {
-        HazelcastSettings settings = hazelcastSettings(environment);
-        Config config = new Config().setClusterName(settings.clusterName())
+        int port = environment.getRequiredProperty("processhub.cluster.port", Integer.class);
+        Config config = new Config().setClusterName(environment.getRequiredProperty("processhub.cluster.name"))
             .setProperty("hazelcast.phone.home.enabled", "false")
             .setProperty("hazelcast.socket.bind.any", "false");
-        config.getNetworkConfig().setPort(settings.port()).getInterfaces().setEnabled(true).addInterface("127.0.0.1");
+        config.getNetworkConfig().setPort(port).getInterfaces().setEnabled(true).addInterface("127.0.0.1");
         config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
         return config;
-    }
-
-    /**
-     * Return the default settings with the name and the ports of an application's
-     * cluster.
-     */
-    public static HazelcastSettings hazelcastSettings(Environment environment) {
-        return HazelcastSettings.DEFAULT.withClusterName(environment.getRequiredProperty("processhub.cluster.name"))
-            .withPorts(environment.getRequiredProperty("processhub.cluster.port", Integer.class), FixedPlacement.PORTS);
     }
 
     /** Wait for a result, at most for {@link #LONG}. */

@@ -87,15 +87,17 @@ public class TestHubs implements AutoCloseable {
     }
 
     public TestHubs(PartitionToleranceStrategy partitionTolerance) {
-        this(RestartPolicy.DEFAULT, new ConsistentHashing(), partitionTolerance, new PubSub(Duration.ofSeconds(5)));
+        this(new Singularity(), partitionTolerance);
     }
 
     public TestHubs(SynchronizationStrategy synchronization) {
-        this(RestartPolicy.DEFAULT, new ConsistentHashing(), new Divergence(), synchronization);
+        this(RestartPolicy.DEFAULT, new ConsistentHashing(), new Singularity(), new Divergence(), synchronization,
+                new ColdSwap());
     }
 
     public TestHubs(RestartPolicy restart, DistributionStrategy distribution) {
-        this(restart, distribution, new Divergence(), new PubSub(Duration.ofSeconds(5)));
+        this(restart, distribution, new Singularity(), new Divergence(), new PubSub(Duration.ofSeconds(5)),
+                new ColdSwap());
     }
 
     public TestHubs(RedundancyStrategy redundancy, PartitionToleranceStrategy partitionTolerance) {
@@ -109,13 +111,7 @@ public class TestHubs implements AutoCloseable {
     }
 
     public TestHubs(MigrationStrategy migration) {
-        this(RestartPolicy.DEFAULT, new ConsistentHashing(), new Singularity(), new Divergence(),
-                new PubSub(Duration.ofSeconds(5)), migration);
-    }
-
-    private TestHubs(RestartPolicy restart, DistributionStrategy distribution,
-            PartitionToleranceStrategy partitionTolerance, SynchronizationStrategy synchronization) {
-        this(restart, distribution, new Singularity(), partitionTolerance, synchronization, new ColdSwap());
+        this(new Singularity(), new Divergence(), migration);
     }
 
     public TestHubs(RestartPolicy restart, DistributionStrategy distribution, RedundancyStrategy redundancy,

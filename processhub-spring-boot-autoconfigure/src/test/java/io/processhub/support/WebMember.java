@@ -227,7 +227,7 @@ public record WebMember(ConfigurableApplicationContext context, String base) imp
 
     /** Fails immediately on every start. */
     @HubProcess("doomed")
-    static class AlwaysFailing implements ChildProcess<Void> {
+    public static class AlwaysFailing implements ChildProcess<Void> {
 
         @Override
         public void run(ChildContext<Void> child) {

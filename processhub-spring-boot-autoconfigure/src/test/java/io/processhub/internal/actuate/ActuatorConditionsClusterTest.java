@@ -23,6 +23,7 @@ import io.processhub.support.WebMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
@@ -47,24 +48,14 @@ class ActuatorConditionsClusterTest {
                 EndpointAutoConfiguration.class, WebEndpointAutoConfiguration.class))
         .withPropertyValues(new TestCluster().properties("processhub.cluster.join.mode=single"));
 
-    @Test
-    void endpointIsCreatedWhenExposed() {
-        this.runner.withPropertyValues("management.endpoints.web.exposure.include=processhub")
-            .run((context) -> assertThat(context).hasSingleBean(ProcessHubEndpoint.class));
-    }
-
-    @Test
-    void endpointIsNotCreatedUnlessExposed() {
-        this.runner
-            .run((context) -> assertThat(context).hasSingleBean(Hub.class).doesNotHaveBean(ProcessHubEndpoint.class));
-    }
-
-    @Test
-    void endpointIsNotCreatedWhenAccessIsNone() {
-        this.runner
-            .withPropertyValues("management.endpoints.web.exposure.include=*",
-                    "management.endpoint.processhub.access=NONE")
-            .run((context) -> assertThat(context).hasSingleBean(Hub.class).doesNotHaveBean(ProcessHubEndpoint.class));
+    @ParameterizedTest
+    @CsvSource({ "management.endpoints.web.exposure.include=processhub, 1", "'', 0",
+            "management.endpoints.web.exposure.include=* management.endpoint.processhub.access=NONE, 0" })
+    void endpointIsCreatedOnlyIfItIsExposedAndAccessible(String properties, int endpoints) {
+        this.runner.withPropertyValues(properties.split(" "))
+            .run((context) -> assertThat(context).hasSingleBean(Hub.class)
+                .getBeans(ProcessHubEndpoint.class)
+                .hasSize(endpoints));
     }
 
     @ParameterizedTest

@@ -1,7 +1,6 @@
 package io.processhub.internal.autoconfigure;
 
 import java.time.Duration;
-import java.util.List;
 
 import com.hazelcast.client.HazelcastClient;
 import com.hazelcast.client.config.ClientConfig;
@@ -10,9 +9,8 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
-import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.support.FixedPlacement;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
 import io.processhub.support.Ticker;
 import org.junit.jupiter.api.Test;
@@ -102,12 +100,6 @@ class ApplicationHazelcastClusterTest {
         hub.start(ChildSpec.of("a", Ticker.class, new Ticker.Args(Duration.ofHours(1), 0))).join().orThrow();
     }
 
-    private static Config config(Environment environment) {
-        HazelcastSettings settings = TestApplications.hazelcastSettings(environment);
-        return HazelcastConfigs.of(settings.withClusterName(settings.clusterName() + "-own")
-            .withJoin(HazelcastSettings.Join.SINGLE, List.of()));
-    }
-
     @Configuration(proxyBeanMethods = false)
     static class OwnConfig {
 
@@ -123,8 +115,8 @@ class ApplicationHazelcastClusterTest {
     static class OwnInstance {
 
         @Bean
-        HazelcastInstance instance(Environment environment) {
-            return Hazelcast.newHazelcastInstance(ApplicationHazelcastClusterTest.config(environment));
+        HazelcastInstance instance() {
+            return Hazelcast.newHazelcastInstance(HazelcastMembers.singleMemberConfig());
         }
 
     }
@@ -133,8 +125,8 @@ class ApplicationHazelcastClusterTest {
     static class InstanceForOtherPurposes {
 
         @Bean(defaultCandidate = false)
-        HazelcastInstance instance(Environment environment) {
-            return Hazelcast.newHazelcastInstance(ApplicationHazelcastClusterTest.config(environment));
+        HazelcastInstance instance() {
+            return Hazelcast.newHazelcastInstance(HazelcastMembers.singleMemberConfig());
         }
 
     }

@@ -8,14 +8,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import com.hazelcast.core.Hazelcast;
-import io.processhub.ChildContext;
 import io.processhub.ChildError;
-import io.processhub.ChildProcess;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.HubNotRunningException;
-import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
@@ -24,6 +21,7 @@ import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.support.TestApplications;
 import io.processhub.support.Ticker;
+import io.processhub.support.WebMember;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -85,7 +83,7 @@ class HubContextClusterTest {
         assertThat(result.ids()).containsExactly("good");
         assertThat(result.rolledBack()).isFalse();
         assertThat(result.errors()).extracting(ChildError::message)
-            .containsExactlyInAnyOrder("child 'lost' has the unknown type 'tikker' (known: failing, ticker)",
+            .containsExactlyInAnyOrder("child 'lost' has the unknown type 'tikker' (known: doomed, ticker)",
                     "invalid arguments for child 'odd': [] (expected: an object with interval, count)");
     }
 
@@ -124,7 +122,7 @@ class HubContextClusterTest {
     void eventsReachListenersThoughOneOfThemThrows() {
         ConfigurableApplicationContext application = application("processhub.restart.max-restarts=0");
         ProcessHubTemplate hub = application.getBean(ProcessHubTemplate.class);
-        hub.start(ChildSpec.of("a", Failing.class)).join().orThrow();
+        hub.start(ChildSpec.of("a", WebMember.AlwaysFailing.class)).join().orThrow();
         Events events = application.getBean(Events.class);
         await().until(() -> events.received.stream().anyMatch(ProcessHubEvent.ChildParked.class::isInstance));
         assertThat(hub.isAlive()).isTrue();
@@ -135,18 +133,8 @@ class HubContextClusterTest {
     }
 
     @PlainApplication
-    @Import({ Ticker.class, Failing.class, Events.class })
+    @Import({ Ticker.class, WebMember.AlwaysFailing.class, Events.class })
     static class Application {
-
-    }
-
-    @HubProcess("failing")
-    static class Failing implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) {
-            throw new IllegalStateException("as it should");
-        }
 
     }
 

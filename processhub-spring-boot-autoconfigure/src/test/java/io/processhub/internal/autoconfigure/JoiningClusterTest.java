@@ -137,17 +137,11 @@ class JoiningClusterTest {
         config.getAdvancedNetworkConfig().getJoin().verify();
     }
 
-    @Test
-    void bindAddressDefaultsToLoopback() {
-        this.beans.put("host", (HostAddress) () -> "192.0.2.1");
-        assertThat(members(config()).getInterfaces().getInterfaces()).containsExactly("127.0.0.1");
-    }
-
-    @Test
-    void firstNonLoopbackUsesHostAddressBean() {
+    @ParameterizedTest
+    @CsvSource({ "port=5701, 127.0.0.1", "bind-address=first-non-loopback, ::1", "bind-address=localhost, 127.0.0.1" })
+    void bindAddressIsLoopbackByDefaultOrComesFromTheHostAddressBeanOrAHostName(String setting, String address) {
         this.beans.put("host", (HostAddress) () -> "::1");
-        assertThat(members(config("bind-address=first-non-loopback")).getInterfaces().getInterfaces())
-            .containsExactly("::1");
+        assertThat(members(config(setting)).getInterfaces().getInterfaces()).containsExactly(address);
     }
 
     @Test
@@ -161,12 +155,6 @@ class JoiningClusterTest {
         finally {
             member.shutdown();
         }
-    }
-
-    @Test
-    void bindAddressMayBeHostName() {
-        assertThat(members(config("bind-address=localhost")).getInterfaces().getInterfaces())
-            .containsExactly("127.0.0.1");
     }
 
     private static ServerSocketEndpointConfig members(Config config) {

@@ -19,6 +19,7 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.runtime.QuorumGuard;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
@@ -271,16 +272,13 @@ class PartitionToleranceClusterTest {
 
     }
 
-    private static Config ownConfig(Environment environment) {
-        return HazelcastConfigs.of(TestApplications.hazelcastSettings(environment));
-    }
-
     @Configuration(proxyBeanMethods = false)
     static class OwnProtectedInstance {
 
         @Bean
-        HazelcastInstance instance(Environment environment, MapQuorum quorum) {
-            return Hazelcast.newHazelcastInstance(HazelcastConfigs.protect(ownConfig(environment), "default", quorum));
+        HazelcastInstance instance(MapQuorum quorum) {
+            return Hazelcast.newHazelcastInstance(
+                    HazelcastConfigs.protect(HazelcastMembers.singleMemberConfig(), "default", quorum));
         }
 
     }
@@ -289,8 +287,8 @@ class PartitionToleranceClusterTest {
     static class OwnInstance {
 
         @Bean
-        HazelcastInstance instance(Environment environment) {
-            return Hazelcast.newHazelcastInstance(ownConfig(environment));
+        HazelcastInstance instance() {
+            return Hazelcast.newHazelcastInstance(HazelcastMembers.singleMemberConfig());
         }
 
     }

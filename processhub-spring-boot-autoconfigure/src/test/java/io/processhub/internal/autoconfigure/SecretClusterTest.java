@@ -8,11 +8,10 @@ import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.runtime.HubStartException;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
-import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,7 +82,7 @@ class SecretClusterTest {
     @Test
     void secretIsAppliedToApplicationConfig() {
         TestApplications.runner(SECRET + "open sesame")
-            .withBean(Config.class, SecretClusterTest::ownConfig)
+            .withBean(Config.class, HazelcastMembers::singleMemberConfig)
             .run((context) -> assertThat(ClusterSecret
                 .isIn(context.getBean(HazelcastConfiguration.OWN, HazelcastInstance.class).getConfig())).isTrue());
     }
@@ -94,7 +93,8 @@ class SecretClusterTest {
      */
     @Test
     void logDoesNotRevealTokenDerivedFromSecret(CapturedOutput output) {
-        Config own = HazelcastConfigs.tellAll(ownConfig()).setProperty("hazelcast.logging.details.enabled", "true");
+        Config own = HazelcastConfigs.tellAll(HazelcastMembers.singleMemberConfig())
+            .setProperty("hazelcast.logging.details.enabled", "true");
         this.logging.setLogLevel("com.hazelcast", LogLevel.INFO);
         TestApplications.runner(SECRET + "open sesame").withBean(Config.class, () -> own).run((context) -> {
             HazelcastInstance member = context.getBean(HazelcastConfiguration.OWN, HazelcastInstance.class);
@@ -108,17 +108,12 @@ class SecretClusterTest {
     @Test
     void applicationInstanceWithoutSecretIsRejected() {
         TestApplications.runner(SECRET + "open sesame")
-            .withBean(HazelcastInstance.class, () -> HazelcastMember.start(ownConfig()),
+            .withBean(HazelcastInstance.class, () -> HazelcastMember.start(HazelcastMembers.singleMemberConfig()),
                     (bean) -> bean.setDestroyMethodName("shutdown"))
             .run((context) -> assertThat(context).getFailure()
                 .rootCause()
                 .isInstanceOf(HubStartException.class)
                 .hasMessageContaining("can join the instance without processhub.cluster.secret"));
-    }
-
-    private static Config ownConfig() {
-        return HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(new TestCluster().port(), 1)
-            .withJoin(HazelcastSettings.Join.SINGLE, List.of()));
     }
 
 }

@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildContext;
+import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
@@ -56,12 +56,12 @@ class CallsToReplicasClusterTest {
                 second.tally(i).count();
                 assertThat(first.tally(i).value()).as("both calls reached the same replica").isEqualTo(2);
             }
-            assertThat(IntStream.range(0, CHILDREN).mapToObj((i) -> holder(first, i))).contains(second.id());
+            assertThat(TestHubs.claims(first).values()).contains(second.id());
             hubs.kill(second);
             hubs.awaitMembers(1);
             for (int i = 0; i < CHILDREN; i++) {
                 assertThat(first.tally(i).count()).isGreaterThan(0);
-                assertThat(holder(first, i)).isEqualTo(first.id());
+                assertThat(first.activeClaims().get(ChildKey.of("t" + i)).member()).isEqualTo(first.id());
             }
             assertThat(this.behavior.built.get()).as("no bean was recreated").isEqualTo(2 * CHILDREN);
         }
@@ -153,10 +153,6 @@ class CallsToReplicasClusterTest {
         Map<MemberId, Role> roles = new HashMap<>();
         answers.forEach((member, answer) -> roles.put(member, answer.join()));
         return roles;
-    }
-
-    private static MemberId holder(TestMember member, int number) {
-        return member.template.activeReplica("t" + number).map(Claim::member).orElseThrow();
     }
 
 }

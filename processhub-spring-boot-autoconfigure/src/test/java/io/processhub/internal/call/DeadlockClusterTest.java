@@ -16,12 +16,11 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Concurrent;
 import io.processhub.HubProcess;
-import io.processhub.Member;
-import io.processhub.MemberId;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,18 +60,10 @@ class DeadlockClusterTest {
             .join()
             .orThrow();
         cluster.hub().start(ChildSpec.of("concurrent", ConcurrentRelay.class, "")).join().orThrow();
-        MemberId ofA = cluster.awaitRunning("a").hub().localMember().id();
-        if (cluster.awaitRunning("b").hub().localMember().id().equals(ofA)) {
-            cluster.hub()
-                .move("b",
-                        cluster.hub()
-                            .members()
-                            .stream()
-                            .map(Member::id)
-                            .filter(not(ofA::equals))
-                            .findAny()
-                            .orElseThrow())
-                .join();
+        TestMember ofA = cluster.awaitRunning("a");
+        if (cluster.awaitRunning("b") == ofA) {
+            TestMember other = cluster.members().stream().filter(not(ofA::equals)).findAny().orElseThrow();
+            cluster.hub().move("b", other.hub().localMember().id()).join();
         }
     }
 

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -111,18 +111,14 @@ class StartupAndShutdownCallsClusterTest {
 
     @PlainApplication
     @Import(Listener.class)
-    static class Asking implements ApplicationRunner {
+    static class Asking {
 
-        private final ProcessHubTemplate hub;
-
-        Asking(ProcessHubTemplate hub) {
-            this.hub = hub;
-        }
-
-        @Override
-        public void run(ApplicationArguments args) {
-            this.hub.start(ChildSpec.of("a", Listener.class)).join().orThrow();
-            assertThat(this.hub.ask("a", "are you there?", String.class).join()).isEqualTo("yes");
+        @Bean
+        ApplicationRunner runner(ProcessHubTemplate hub) {
+            return (_) -> {
+                hub.start(ChildSpec.of("a", Listener.class)).join().orThrow();
+                assertThat(hub.ask("a", "are you there?", String.class).join()).isEqualTo("yes");
+            };
         }
 
     }
@@ -181,17 +177,11 @@ class StartupAndShutdownCallsClusterTest {
 
     @PlainApplication
     @Import(Listener.class)
-    static class Waiting implements ApplicationRunner {
+    static class Waiting {
 
-        private final ProcessHubTemplate hub;
-
-        Waiting(ProcessHubTemplate hub) {
-            this.hub = hub;
-        }
-
-        @Override
-        public void run(ApplicationArguments args) {
-            await().until(() -> this.hub.find("listener").isPresent());
+        @Bean
+        ApplicationRunner runner(ProcessHubTemplate hub) {
+            return (_) -> await().until(() -> hub.find("listener").isPresent());
         }
 
     }

@@ -12,9 +12,9 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.cloud.ChildRoutingSupplier;
 import io.processhub.support.SleepingChild;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
@@ -56,15 +56,10 @@ class ChildRoutingClusterTest {
             .containsEntry(MEMBER, 100L));
     }
 
-    @Test
-    void requestWithoutChildIsBalancedAcrossAllInstances() {
-        running("127.0.0.1", (context) -> assertThat(reached(context, "feeds", null)).containsOnlyKeys(MEMBER, OTHER));
-    }
-
-    @Tag("extended")
     @ParameterizedTest
+    @NullSource
     @ValueSource(strings = { "unknown", " ", "stopped" })
-    void requestForChildThatIsNotRunningIsBalancedAcrossAllInstances(String child) {
+    void requestWithoutRunningChildIsBalancedAcrossAllInstances(@Nullable String child) {
         running("127.0.0.1", (context) -> {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             hub.start(sleeper("stopped")).join().orThrow();
@@ -75,7 +70,8 @@ class ChildRoutingClusterTest {
 
     @Test
     void requestForChildOnUnregisteredMemberIsBalancedAcrossAllInstances() {
-        runner().withPropertyValues(CloudContexts.instance("feeds", 0, "127.0.0.1:8080", "1"))
+        CloudContexts.withCloud()
+            .withPropertyValues(CloudContexts.instance("feeds", 0, "127.0.0.1:8080", "1"))
             .withPropertyValues(CloudContexts.instance("feeds", 1, "127.0.0.1:8081", "2"))
             .run((context) -> {
                 context.getBean(ProcessHubTemplate.class).start(sleeper("EUR/USD")).join().orThrow();
@@ -93,20 +89,22 @@ class ChildRoutingClusterTest {
 
     @Test
     void customSupplierIsWrapped() {
-        runner().withUserConfiguration(OwnSupplier.class)
+        CloudContexts.withCloud()
+            .withUserConfiguration(OwnSupplier.class)
             .run((context) -> assertThat(supplier(context, "feeds")).isInstanceOfSatisfying(ChildRoutingSupplier.class,
                     (outer) -> assertThat(outer.getDelegate()).isInstanceOf(EmptySupplier.class)));
     }
 
     @Test
     void supplierThatAlreadyRoutesByChildIsNotWrapped() {
-        runner().withUserConfiguration(OwnRouting.class)
+        CloudContexts.withCloud()
+            .withUserConfiguration(OwnRouting.class)
             .run((context) -> assertThat(supplier(context, "feeds")).isInstanceOf(Outer.class));
     }
 
     @Test
     void routingCanBeDisabled() {
-        runner().withPropertyValues("processhub.routing.enabled=false").run((context) -> {
+        CloudContexts.withCloud().withPropertyValues("processhub.routing.enabled=false").run((context) -> {
             assertThat(context).doesNotHaveBean("processHubChildRouting");
             assertThat(supplier(context, "feeds")).isNotInstanceOf(ChildRoutingSupplier.class);
         });
@@ -114,7 +112,7 @@ class ChildRoutingClusterTest {
 
     @Test
     void customRoutingBeanReplacesDefault() {
-        runner()
+        CloudContexts.withCloud()
             .withBean("processHubChildRouting", LoadBalancerClientSpecification.class,
                     () -> new LoadBalancerClientSpecification("default.own", new Class<?>[0]))
             .run((context) -> assertThat(supplier(context, "feeds")).isNotInstanceOf(ChildRoutingSupplier.class));
@@ -130,13 +128,9 @@ class ChildRoutingClusterTest {
                 .doesNotHaveBean("processHubChildRouting"));
     }
 
-    private static ApplicationContextRunner runner() {
-        return CloudContexts.withCloud();
-    }
-
     /** Run the test with a child on this member and a second registered instance. */
     private static void running(String host, ContextConsumer<ApplicationContext> test) {
-        ApplicationContextRunner two = runner();
+        ApplicationContextRunner two = CloudContexts.withCloud();
         for (String service : List.of("feeds", "others")) {
             two = two
                 .withPropertyValues(

@@ -78,9 +78,10 @@ class CheckpointClusterTest {
         member.workers.failAll();
     }
 
-    private static void awaitAllWritten(TestMember member) {
+    private static ChildRecord awaitAllWritten(TestMember member, String key) {
         await().untilAsserted(() -> assertThat(member.hub.checkpoints().written()).isPositive()
             .isEqualTo(member.hub.checkpoints().taken()));
+        return member.template.find(key).orElseThrow();
     }
 
     @Test
@@ -125,8 +126,7 @@ class CheckpointClusterTest {
     void lateCheckpointOfReplacedInstanceIsRejectedAndFencesIt() throws Exception {
         TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = startAndCheckpointOne(member, "z");
-        awaitAllWritten(member);
-        ChildRecord row = member.template.find("z").orElseThrow();
+        ChildRecord row = awaitAllWritten(member, "z");
         StateStore store = new HazelcastStateStore(member.instance, "test");
         StateClaim successor = new StateClaim(row.key(), row.startId(), row.epoch() + 1);
         StoredState taken = get(store.open(successor)).state();
@@ -145,8 +145,7 @@ class CheckpointClusterTest {
     void childResumesWithHigherEpochWhenStoredStateIsNewerThanItsClaim() throws Exception {
         TestMember member = this.hubs.join(this.behavior);
         TallyApi tally = startAndCheckpointOne(member, "z");
-        awaitAllWritten(member);
-        ChildRecord row = member.template.find("z").orElseThrow();
+        ChildRecord row = awaitAllWritten(member, "z");
         StateStore store = new HazelcastStateStore(member.instance, "test");
         StateClaim forgotten = new StateClaim(row.key(), row.startId(), row.epoch() + 5_000);
         get(store.open(forgotten));

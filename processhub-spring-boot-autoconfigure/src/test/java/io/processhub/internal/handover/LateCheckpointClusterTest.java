@@ -34,6 +34,8 @@ import io.processhub.synchronization.PubSub;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -68,20 +70,13 @@ class LateCheckpointClusterTest {
         return state;
     }
 
-    @Test
-    void childResumesFromLateCheckpointOnSameMember() throws Exception {
+    @ParameterizedTest
+    @CsvSource({ "1, 2", "2, 1" })
+    void lateCheckpointIsSeenUnderTheSameEpochButNotByATakeover(long epoch, int count) throws Exception {
         countToTwo();
         Counting next = new Counting();
-        begin(1, next);
-        assertThat(next.count).hasValue(2);
-    }
-
-    @Test
-    void takeoverDoesNotSeeLateCheckpoint() throws Exception {
-        countToTwo();
-        Counting next = new Counting();
-        begin(2, next);
-        assertThat(next.count).hasValue(1);
+        begin(epoch, next);
+        assertThat(next.count).hasValue(count);
     }
 
     @Test

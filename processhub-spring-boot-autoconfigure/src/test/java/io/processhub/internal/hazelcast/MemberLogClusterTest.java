@@ -13,8 +13,8 @@ import ch.qos.logback.core.read.ListAppender;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.support.FixedPlacement;
+import io.processhub.support.HazelcastMembers;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,20 +57,15 @@ class MemberLogClusterTest {
         return this.lines.list.stream().filter((line) -> line.getLevel() == ch.qos.logback.classic.Level.INFO).toList();
     }
 
-    private static Config own() {
-        return HazelcastConfigs.of(HazelcastSettings.DEFAULT.withPorts(FixedPlacement.ports(), 1)
-            .withJoin(HazelcastSettings.Join.SINGLE, List.of()));
-    }
-
     @Test
     void embeddedMemberLogsNoInfoUnlessRequested() {
-        assertThat(linesOf(own())).isEmpty();
-        assertThat(linesOf(HazelcastConfigs.tellAll(own()))).isNotEmpty();
+        assertThat(linesOf(HazelcastMembers.singleMemberConfig())).isEmpty();
+        assertThat(linesOf(HazelcastConfigs.tellAll(HazelcastMembers.singleMemberConfig()))).isNotEmpty();
     }
 
     @Test
     void otherInstancesInJvmAreNotFiltered() {
-        HazelcastInstance own = HazelcastMember.start(own());
+        HazelcastInstance own = HazelcastMember.start(HazelcastMembers.singleMemberConfig());
         try {
             Config foreign = new Config("foreign").setProperty("hazelcast.logging.type", "slf4j");
             foreign.setProperty("hazelcast.socket.bind.any", "false");

@@ -83,25 +83,16 @@ class LocalHubClusterTest {
         StartResult started = first.startAll("c", "idle", 1000);
         this.hubs.awaitRunning(1000);
         this.hubs.awaitBackups();
-        Map<ChildKey, Long> epochs = epochs(first);
+        Map<ChildKey, Claim> before = first.activeClaims();
         int held = second.workers.running().size();
         this.hubs.kill(second);
         this.hubs.awaitRunning(1000);
-        long later = epochs(first).entrySet()
-            .stream()
-            .filter((e) -> e.getValue() > epochs.getOrDefault(e.getKey(), 0L))
-            .count();
-        assertThat(later).isEqualTo(held);
+        assertThat(first.template.children()).filteredOn((row) -> row.epoch() > before.get(row.key()).epoch())
+            .hasSize(held);
         await().until(() -> !second.hub.isAlive() && second.workers.running().isEmpty());
 
         assertThat(get(this.hubs.members().getLast().template.stopAll(started.ids())).errors()).isEmpty();
         this.hubs.awaitRunning(0);
-    }
-
-    private static Map<ChildKey, Long> epochs(TestMember member) {
-        Map<ChildKey, Long> epochs = new java.util.HashMap<>();
-        member.template.children().forEach((row) -> epochs.put(row.key(), row.epoch()));
-        return epochs;
     }
 
     @Test
@@ -146,9 +137,8 @@ class LocalHubClusterTest {
         RestartPolicy policy = new RestartPolicy(RestartPolicy.Mode.PERMANENT, 3, Duration.ofSeconds(60),
                 new RestartPolicy.Backoff(Duration.ofMillis(5), 2, Duration.ofMillis(20), 0.2));
         try (TestHubs hubs = new TestHubs(policy)) {
-            TestMember first = null;
             for (int i = 0; i < 3; i++) {
-                first = hubs.join(() -> new TestChildTypes().with("recovers", (child) -> {
+                hubs.join(() -> new TestChildTypes().with("recovers", (child) -> {
                     if (child.incarnation() <= 3) {
                         throw new IllegalStateException("not yet");
                     }
@@ -160,7 +150,7 @@ class LocalHubClusterTest {
             List<ChildSpec> specs = IntStream.range(0, 1000)
                 .mapToObj((i) -> ChildSpec.of("s" + i, (i % 10 == 0) ? "doomed" : "recovers", null))
                 .toList();
-            get(java.util.Objects.requireNonNull(first).template.startAll(specs)).orThrow();
+            hubs.members().getLast().startAll(specs);
             await().until(() -> hubs.running().size() == 900);
             for (TestMember member : hubs.members()) {
                 await().untilAsserted(() -> {
@@ -195,9 +185,7 @@ class LocalHubClusterTest {
         this.hubs.join(() -> new TestChildTypes().with("short", (child) -> {
         }));
         RestartPolicy once = RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TRANSIENT);
-        get(first.template.startAll(
-                IntStream.range(0, 20).mapToObj((i) -> ChildSpec.of("t" + i, "short", null).restart(once)).toList()))
-            .orThrow();
+        first.startAll(TestHubs.specs("t", "short", 20).stream().map((spec) -> spec.restart(once)).toList());
         this.hubs.awaitRunning(0);
         await().untilAsserted(
                 () -> this.hubs.members().forEach((member) -> assertThat(member.template.children()).isEmpty()));
@@ -209,14 +197,13 @@ class LocalHubClusterTest {
         CompletableFuture<Void> release = new CompletableFuture<>();
         try {
             TestMember member = this.hubs.join(() -> new TestChildTypes().with("deaf", (child) -> release.join()));
-            get(member.template.startAll(List.of(ChildSpec.of("deaf", "deaf", null).shutdown(Duration.ofMillis(50)),
-                    ChildSpec.of("other", "idle", null))))
-                .orThrow();
+            member.startAll(List.of(ChildSpec.of("deaf", "deaf", null).shutdown(Duration.ofMillis(50)),
+                    ChildSpec.of("other", "idle", null)));
             this.hubs.awaitRunning(2);
             CompletableFuture<StopResult> stop = member.template.stop("deaf");
-            await().until(() -> member.events.stream()
-                .anyMatch((event) -> event instanceof ProcessHubEvent.ChildStuck stuck
-                        && stuck.stack().contains(LocalHubClusterTest.class.getName())));
+            await().until(() -> member.events(ProcessHubEvent.ChildStuck.class)
+                .stream()
+                .anyMatch((stuck) -> stuck.stack().contains(LocalHubClusterTest.class.getName())));
             assertThat(stop).isNotDone();
             get(member.template.stop("other")).orThrow();
             release.complete(null);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -49,8 +50,7 @@ class MisbehavingComponentsClusterTest {
         }));
         member.start("x", "odd");
         await().until(() -> runs.get() > 1);
-        assertThat(member.template.stop("x").get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS).errors())
-            .isEmpty();
+        assertThat(get(member.template.stop("x")).errors()).isEmpty();
     }
 
     private static final class Unprintable extends RuntimeException {
@@ -85,7 +85,7 @@ class MisbehavingComponentsClusterTest {
         member.start("x", "idle");
         await().until(() -> member.workers.running().size() == 1);
         await().until(() -> stateOf(member, "a") == Claim.State.STARTING);
-        member.template.stop("b").get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS).orThrow();
+        get(member.template.stop("b")).orThrow();
         ready.complete(null);
         await().until(() -> stateOf(member, "a") == Claim.State.RUNNING);
         this.hubs.awaitRunning(2);
@@ -123,8 +123,7 @@ class MisbehavingComponentsClusterTest {
             }));
             member.start("before", "counted");
             failure.set(anError ? new StackOverflowError() : new IllegalStateException("broken"));
-            StartResult refused = member.template.start(ChildSpec.of("x", "idle", null))
-                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS);
+            StartResult refused = get(member.template.start(ChildSpec.of("x", "idle", null)));
             assertThat(refused.errors()).singleElement()
                 .isInstanceOfSatisfying(ChildError.Refused.class,
                         (error) -> assertThat(error.reason()).contains("distribution strategy failed"));

@@ -15,6 +15,7 @@ import io.processhub.partition.DatabaseArbiter;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,11 +32,10 @@ class DatabaseArbiterClusterTest {
 
     private volatile boolean databaseDown;
 
-    /** Use a short removal timeout, which limits how long children stay suspended. */
-    private TestHubs hubs() {
-        return new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)
-            .withLease(new LeaseSettings(Duration.ofSeconds(1), false, Duration.ofSeconds(4)));
-    }
+    /** The short removal timeout limits how long children stay suspended. */
+    @AutoClose
+    private final TestHubs hubs = new TestHubs(new DatabaseArbiter(Duration.ofMinutes(10))).arbitratedBy(this::arbiter)
+        .withLease(new LeaseSettings(Duration.ofSeconds(1), false, Duration.ofSeconds(4)));
 
     /** Return an arbiter that fails while the database is marked as unavailable. */
     private Arbiter arbiter() {
@@ -46,48 +46,44 @@ class DatabaseArbiterClusterTest {
 
     @Test
     void survivorContinuesAndNextMemberGainsQuorumWithoutWaiting() throws Exception {
-        try (TestHubs hubs = hubs()) {
-            TestMember first = hubs.join();
-            first.startAll("c", "idle", CHILDREN);
-            TestMember second = hubs.join();
-            hubs.awaitVotes();
-            hubs.awaitRunning(CHILDREN);
-            hubs.kill(first);
-            hubs.awaitRunning(CHILDREN);
-            TestMember third = hubs.join();
-            hubs.awaitVotes();
-            hubs.leave(second);
-            hubs.awaitRunning(CHILDREN);
-            hubs.leave(third);
-            TestMember next = hubs.join();
-            await().until(() -> next.hub.quorum().held());
-            next.startAll("c", "idle", CHILDREN);
-            hubs.awaitRunning(CHILDREN);
-        }
+        TestMember first = this.hubs.join();
+        first.startAll("c", "idle", CHILDREN);
+        TestMember second = this.hubs.join();
+        this.hubs.awaitVotes();
+        this.hubs.awaitRunning(CHILDREN);
+        this.hubs.kill(first);
+        this.hubs.awaitRunning(CHILDREN);
+        TestMember third = this.hubs.join();
+        this.hubs.awaitVotes();
+        this.hubs.leave(second);
+        this.hubs.awaitRunning(CHILDREN);
+        this.hubs.leave(third);
+        TestMember next = this.hubs.join();
+        await().until(() -> next.hub.quorum().held());
+        next.startAll("c", "idle", CHILDREN);
+        this.hubs.awaitRunning(CHILDREN);
     }
 
     @Test
     void connectedMembersContinueWithoutDatabase() throws Exception {
-        try (TestHubs hubs = hubs()) {
-            TestMember first = hubs.join();
-            TestMember second = hubs.join();
-            hubs.awaitVotes();
-            first.startAll("c", "idle", CHILDREN);
-            MeterRegistry meters = new SimpleMeterRegistry();
-            new HubMeters("test", first.hub, List.of()).bindTo(meters);
-            assertThat(meters.get("processhub.arbiter").gauge().value()).isOne();
-            first.events.clear();
-            this.databaseDown = true;
-            // Wait longer than any lease lasts.
-            await().during(Duration.ofSeconds(3)).until(() -> hubs.running().size() == CHILDREN);
-            assertThat(first.events).noneMatch(ProcessHubEvent.QuorumLost.class::isInstance);
-            hubs.kill(second);
-            await().until(() -> !first.hub.quorum().held() && first.workers.running().isEmpty());
-            assertThat(meters.get("processhub.arbiter").gauge().value()).isZero();
-            this.databaseDown = false;
-            hubs.awaitRunning(CHILDREN);
-            assertThat(meters.get("processhub.arbiter").gauge().value()).isOne();
-        }
+        TestMember first = this.hubs.join();
+        TestMember second = this.hubs.join();
+        this.hubs.awaitVotes();
+        first.startAll("c", "idle", CHILDREN);
+        MeterRegistry meters = new SimpleMeterRegistry();
+        new HubMeters("test", first.hub, List.of()).bindTo(meters);
+        assertThat(meters.get("processhub.arbiter").gauge().value()).isOne();
+        first.events.clear();
+        this.databaseDown = true;
+        // Wait longer than any lease lasts.
+        await().during(Duration.ofSeconds(3)).until(() -> this.hubs.running().size() == CHILDREN);
+        assertThat(first.events).noneMatch(ProcessHubEvent.QuorumLost.class::isInstance);
+        this.hubs.kill(second);
+        await().until(() -> !first.hub.quorum().held() && first.workers.running().isEmpty());
+        assertThat(meters.get("processhub.arbiter").gauge().value()).isZero();
+        this.databaseDown = false;
+        this.hubs.awaitRunning(CHILDREN);
+        assertThat(meters.get("processhub.arbiter").gauge().value()).isOne();
     }
 
 }

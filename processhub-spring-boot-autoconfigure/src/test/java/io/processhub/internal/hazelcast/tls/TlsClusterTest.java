@@ -82,8 +82,12 @@ class TlsClusterTest {
             for (int i = 0; i < 2; i++) {
                 String[] relayed = { "test.relay=127.0.0.1:" + (port + 2 + i), "processhub.cluster.secret=s3cret",
                         "processhub.cluster.join.members=127.0.0.1:" + (port + 2) + ",127.0.0.1:" + (port + 3) };
-                both.add(this.members.startAt(port + i,
-                        tls ? this.ca.issue("member").writeTo(this.files.resolve("m" + i), relayed) : relayed));
+                both.add(
+                        this.members
+                            .beginAt(port + i,
+                                    tls ? this.ca.issue("member").writeTo(this.files.resolve("m" + i), relayed)
+                                            : relayed)
+                            .awaitReady());
             }
             startChildren(both.getFirst(), both.getLast());
             // This spans many TLS records, and is larger than the connection's buffers.

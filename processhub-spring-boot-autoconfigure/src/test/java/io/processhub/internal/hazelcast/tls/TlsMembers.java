@@ -56,10 +56,6 @@ final class TlsMembers implements AutoCloseable {
         return beginAt(this.cluster.port(), properties);
     }
 
-    Starting startAt(int port, String... properties) {
-        return beginAt(port, properties).awaitReady();
-    }
-
     Starting beginAt(int port, String... properties) {
         Starting member = new Starting(TestCluster.merge(
                 List.of(this.cluster.properties(TestCluster.LONG_LEASE, "processhub.cluster.port=" + port)),
@@ -130,10 +126,6 @@ final class TlsMembers implements AutoCloseable {
 
         <T> T bean(Class<T> type) {
             return this.created.join().getBean(type);
-        }
-
-        <T> T bean(String name, Class<T> type) {
-            return this.created.join().getBean(name, type);
         }
 
         ProcessHubTemplate hub() {

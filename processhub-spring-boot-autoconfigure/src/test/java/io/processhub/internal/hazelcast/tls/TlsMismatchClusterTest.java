@@ -173,7 +173,7 @@ class TlsMismatchClusterTest {
     }
 
     private static HazelcastInstance hazelcast(Starting member) {
-        return member.bean("processHubHazelcastInstance", HazelcastInstance.class);
+        return member.bean(HazelcastInstance.class);
     }
 
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
 import io.processhub.support.TestCa.Identity;
@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -138,8 +137,8 @@ class TlsSettingsClusterTest {
     static class OwnConfig {
 
         @Bean
-        Config hazelcastConfig(Environment environment) {
-            return HazelcastConfigs.of(TestApplications.hazelcastSettings(environment));
+        Config hazelcastConfig() {
+            return HazelcastMembers.singleMemberConfig();
         }
 
     }
@@ -147,8 +146,8 @@ class TlsSettingsClusterTest {
     static class OwnInstance {
 
         @Bean(destroyMethod = "shutdown")
-        HazelcastInstance hazelcast(Environment environment) {
-            return Hazelcast.newHazelcastInstance(new OwnConfig().hazelcastConfig(environment));
+        HazelcastInstance hazelcast() {
+            return Hazelcast.newHazelcastInstance(HazelcastMembers.singleMemberConfig());
         }
 
     }
