@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -38,18 +39,22 @@ class DocumentedApplicationsClusterTest {
 
     @Test
     void severalHubsExampleRuns(@TempDir Path directory) throws IOException {
-        ConfigurableApplicationContext application = this.applications.start(TwoHubsApplication.class,
-                settings(directory, "reference/configuration.md", "## Several hubs"));
-        assertThat(application.getBeansOfType(ProcessHubTemplate.class)).containsOnlyKeys("games", "prices");
-        assertThat(application.getBean(ProcessHubTemplate.class)).isSameAs(application.getBean("prices"));
-        assertThat(application.getBean(HubLifecycle.class).isRunning()).isTrue();
-        HubSettings prices = application.getBean("pricesHubSettings", HubSettings.class);
-        HubSettings games = application.getBean("gamesHubSettings", HubSettings.class);
-        assertThat(prices.distribution()).isInstanceOf(BoundedLoad.class);
-        assertThat(games.partitionTolerance()).isInstanceOf(MajorityQuorum.class);
-        assertThat(prices.lease()).isEqualTo(games.lease());
-        assertThat(games.lease().duration()).isEqualTo(Duration.ofSeconds(2));
-        assertThat(application.getBean("games", ProcessHubTemplate.class).localMember().weight()).isEqualTo(2);
+        String[] properties = this.applications.cluster
+            .properties(settings(directory, "reference/configuration.md", "## Severalhubs"));
+        // Bypass the harness's defaults, which would override the documented lease.
+        try (ConfigurableApplicationContext application = TestApplications
+            .run(new SpringApplicationBuilder(TwoHubsApplication.class), properties)) {
+            assertThat(application.getBeansOfType(ProcessHubTemplate.class)).containsOnlyKeys("games", "prices");
+            assertThat(application.getBean(ProcessHubTemplate.class)).isSameAs(application.getBean("prices"));
+            assertThat(application.getBean(HubLifecycle.class).isRunning()).isTrue();
+            HubSettings prices = application.getBean("pricesHubSettings", HubSettings.class);
+            HubSettings games = application.getBean("gamesHubSettings", HubSettings.class);
+            assertThat(prices.distribution()).isInstanceOf(BoundedLoad.class);
+            assertThat(games.partitionTolerance()).isInstanceOf(MajorityQuorum.class);
+            assertThat(prices.lease()).isEqualTo(games.lease());
+            assertThat(games.lease().duration()).isEqualTo(Duration.ofSeconds(2));
+            assertThat(application.getBean("games", ProcessHubTemplate.class).localMember().weight()).isEqualTo(2);
+        }
     }
 
     @Test

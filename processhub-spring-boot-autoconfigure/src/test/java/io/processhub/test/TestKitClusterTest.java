@@ -6,11 +6,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 import com.hazelcast.core.Hazelcast;
-import io.processhub.ChildSpec;
 import io.processhub.Member;
+import io.processhub.support.Children;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Tag;
@@ -37,12 +36,7 @@ class TestKitClusterTest {
     }
 
     private static Map<String, TestMember> start(ClusterTestKit cluster, int children) {
-        cluster.hub()
-            .startAll(IntStream.range(0, children)
-                .mapToObj((i) -> ChildSpec.of("guest-" + i, SleepingChild.class))
-                .toList())
-            .join()
-            .orThrow();
+        Children.start(cluster.hub(), "guest-", SleepingChild.class, children);
         return cluster.awaitAllRunning();
     }
 
@@ -64,7 +58,8 @@ class TestKitClusterTest {
 
     @Test
     void theLargerSideOfASplitTakesOverAndTheSmallerOneRunsNothing() {
-        try (ClusterTestKit cluster = cluster(3, "spring.config.location=classpath:large-cluster.yml")) {
+        try (ClusterTestKit cluster = cluster(3, "spring.config.location=classpath:large-cluster.yml",
+                "processhub.lease-duration=1s")) {
             start(cluster, 30);
             TestMember lost = cluster.awaitRunning("guest-0");
             cluster.split(lost);

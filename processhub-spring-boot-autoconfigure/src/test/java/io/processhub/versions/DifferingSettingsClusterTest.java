@@ -3,7 +3,6 @@ package io.processhub.versions;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -15,6 +14,7 @@ import io.processhub.MemberId;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.actuate.HubHealthAutoConfiguration;
+import io.processhub.support.Children;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
@@ -48,7 +48,7 @@ class DifferingSettingsClusterTest {
     void differingRingSettingsAreReportedAndDoNotCauseFlapping(CapturedOutput output) {
         String name = "processhub.distribution.consistent-hashing.virtual-nodes";
         ConfigurableApplicationContext eldest = start();
-        startChildren(eldest);
+        Children.start(eldest.getBean(ProcessHubTemplate.class), "child-", SleepingChild.class, CHILDREN);
         ConfigurableApplicationContext other = start(name + "=64");
         assertOwnersAgree(eldest, other, 1);
         await().untilAsserted(() -> {
@@ -71,7 +71,7 @@ class DifferingSettingsClusterTest {
     @Test
     void replicationTakesEffectAfterOldestMemberLeaves() {
         ConfigurableApplicationContext eldest = start();
-        startChildren(eldest);
+        Children.start(eldest.getBean(ProcessHubTemplate.class), "child-", SleepingChild.class, CHILDREN);
         String[] replicas = { "processhub.redundancy.strategy=replication" };
         ConfigurableApplicationContext second = start(replicas);
         ConfigurableApplicationContext third = start(replicas);
@@ -82,14 +82,6 @@ class DifferingSettingsClusterTest {
 
     private ConfigurableApplicationContext start(String... properties) {
         return this.members.start(Application.class, properties);
-    }
-
-    private static void startChildren(ConfigurableApplicationContext member) {
-        ProcessHubTemplate hub = member.getBean(ProcessHubTemplate.class);
-        hub.startAll(
-                IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("child-" + i, SleepingChild.class)).toList())
-            .join()
-            .orThrow();
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.processhub.ChildSpec;
 import io.processhub.Scope;
+import io.processhub.support.Children;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.Test;
@@ -188,11 +189,8 @@ class HubEndpointClusterTest {
         WebMember holder = CLUSTER.readOnly();
         await().untilAsserted(
                 () -> assertThat(health(holder).at("/details/parked/children/0").asString()).isEqualTo("parked"));
-        CLUSTER.readOnly()
-            .hub()
-            .start(ChildSpec.of("stubborn", "stubborn", null).shutdown(Duration.ofMillis(50)))
-            .join()
-            .orThrow();
+        Children.start(CLUSTER.readOnly().hub(),
+                ChildSpec.of("stubborn", "stubborn", null).shutdown(Duration.ofMillis(50)));
         await().until(() -> WebMember.Stubborn.RUNNING.contains("stubborn"));
         var stop = CLUSTER.readOnly().hub().stop("stubborn");
         await().untilAsserted(() -> assertThat(CLUSTER.members()).anySatisfy((member) -> {

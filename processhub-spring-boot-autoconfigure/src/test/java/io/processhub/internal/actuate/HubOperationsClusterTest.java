@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Scope;
+import io.processhub.support.Children;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
 import org.junit.jupiter.api.Tag;
@@ -45,11 +46,7 @@ class HubOperationsClusterTest {
 
     @Test
     void stopRemovesChildAndIsAudited() {
-        CLUSTER.readOnly()
-            .hub()
-            .start(ChildSpec.of("victim", "idle", new WebMember.Idle.Args("t", 1)))
-            .join()
-            .orThrow();
+        Children.start(CLUSTER.readOnly().hub(), ChildSpec.of("victim", "idle", new WebMember.Idle.Args("t", 1)));
         await().until(() -> CLUSTER.writable().hub().find("victim").isPresent());
         Response stopped = CLUSTER.writable().post(HUB + "/stop", "{\"id\":\"victim\"}");
         assertThat(stopped.status()).as(stopped.text()).isEqualTo(200);
@@ -80,11 +77,8 @@ class HubOperationsClusterTest {
     @Test
     void childrenArePausedAndResumedByIdTagOrType() {
         WebMember member = CLUSTER.writable();
-        member.hub()
-            .startAll(List.of(ChildSpec.of("Keep-1", "keeper", null).tag("night"),
-                    ChildSpec.of("keep-2", "keeper", null)))
-            .join()
-            .orThrow();
+        Children.start(member.hub(), ChildSpec.of("Keep-1", "keeper", null).tag("night"),
+                ChildSpec.of("keep-2", "keeper", null));
         member.hub().ask("Keep-1", "a", String.class).join();
         assertThat(CLUSTER.readOnly().post(HUB + "/pause", "{\"id\":\"Keep-1\"}").status()).isEqualTo(405);
 

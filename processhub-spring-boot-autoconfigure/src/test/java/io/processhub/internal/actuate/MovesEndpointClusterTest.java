@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Scope;
+import io.processhub.support.Children;
 import io.processhub.support.PrometheusScrape;
 import io.processhub.support.WebMember;
 import io.processhub.test.ClusterTestKit;
@@ -106,11 +107,8 @@ class MovesEndpointClusterTest {
     void stuckChildIsReportedAndDelaysDrainUntilItEnds(CapturedOutput output) {
         WebMember leaving = this.members.get(2);
         List<WebMember> others = this.members.subList(0, 2);
-        others.getFirst()
-            .hub()
-            .start(ChildSpec.of("deaf", "stubborn", null).shutdown(Duration.ofMillis(100)).requireLabel("place", "2"))
-            .join()
-            .orThrow();
+        Children.start(others.getFirst().hub(),
+                ChildSpec.of("deaf", "stubborn", null).shutdown(Duration.ofMillis(100)).requireLabel("place", "2"));
         await().until(() -> WebMember.Stubborn.RUNNING.contains("deaf"));
         others.getFirst().post("/processhub/default/drain", "{\"member\": \"" + leaving.id() + "\"}");
         await().until(() -> output.getOut().contains("The member cannot leave until these children have stopped"));

@@ -1,9 +1,8 @@
 package io.processhub.internal.actuate;
 
-import java.util.List;
-
 import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.Children;
 import io.processhub.support.PrometheusScrape;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
@@ -44,11 +43,8 @@ class SeveralHubsActuatorClusterTest {
     }
 
     private void startTwo() {
-        hub("prices")
-            .startAll(List.of(ChildSpec.of("a", "idle", new WebMember.Idle.Args("t", 1)),
-                    ChildSpec.of("b", "doomed", null)))
-            .join()
-            .orThrow();
+        Children.start(hub("prices"), ChildSpec.of("a", "idle", new WebMember.Idle.Args("t", 1)),
+                ChildSpec.of("b", "doomed", null));
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.processhub.MemberId;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Role;
+import io.processhub.support.Children;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
@@ -47,9 +48,10 @@ class StrategyExamplesClusterTest {
     }
 
     private static void start(ProcessHubTemplate hub) throws Exception {
-        hub.startAll(IntStream.range(0, CHILDREN)
-            .mapToObj((i) -> ChildSpec.of("c" + i, SleepingChild.class).metadata("tenant", "t" + i % 12))
-            .toList()).get(30, TimeUnit.SECONDS).orThrow();
+        Children.start(hub,
+                IntStream.range(0, CHILDREN)
+                    .mapToObj((i) -> ChildSpec.of("c" + i, SleepingChild.class).metadata("tenant", "t" + i % 12))
+                    .toList());
     }
 
     @Test

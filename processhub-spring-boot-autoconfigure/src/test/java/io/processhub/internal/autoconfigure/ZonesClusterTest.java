@@ -10,13 +10,13 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
-import io.processhub.ChildSpec;
 import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.PlainApplication;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.HazelcastBackups;
+import io.processhub.support.Children;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import org.junit.jupiter.api.AfterEach;
@@ -126,7 +126,7 @@ class ZonesClusterTest {
     private ProcessHubTemplate startChildren() {
         await().until(() -> this.hubs.stream().allMatch((hub) -> hub.members().size() == this.hubs.size()));
         ProcessHubTemplate hub = this.hubs.getLast();
-        hub.startAll(IDS.stream().map((id) -> ChildSpec.of(id, Note.class)).toList()).join().orThrow();
+        Children.start(hub, "child-", Note.class, IDS.size());
         return hub;
     }
 

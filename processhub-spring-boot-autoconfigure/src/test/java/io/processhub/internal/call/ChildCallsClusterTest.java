@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.CallTimeout;
@@ -16,9 +15,11 @@ import io.processhub.RestartPolicy;
 import io.processhub.support.Ledger;
 import io.processhub.support.Ledger.Entry;
 import io.processhub.support.LedgerApi;
+import io.processhub.support.TestApplications;
 import io.processhub.support.TestChildTypes;
 import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,16 +85,12 @@ class ChildCallsClusterTest {
             .toList();
     }
 
-    private static ChildCallException failure(CompletableFuture<?> answer) throws Exception {
-        try {
-            throw new AssertionError("answered " + answer.get(30, TimeUnit.SECONDS));
-        }
-        catch (ExecutionException ex) {
-            if (ex.getCause() instanceof ChildCallException failure) {
-                return failure;
-            }
-            throw ex;
-        }
+    private static ChildCallException failure(CompletableFuture<?> answer) {
+        return assertThat(answer).failsWithin(TestApplications.LONG)
+            .withThrowableThat()
+            .havingCause()
+            .asInstanceOf(InstanceOfAssertFactories.type(ChildCallException.class))
+            .actual();
     }
 
     @Test

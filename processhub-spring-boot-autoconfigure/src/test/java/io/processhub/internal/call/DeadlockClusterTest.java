@@ -18,6 +18,7 @@ import io.processhub.Concurrent;
 import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.support.Children;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -55,10 +56,7 @@ class DeadlockClusterTest {
     @BeforeAll
     static void start() {
         cluster = TestApplications.kit(TestApplications.Plain.class, Relay.class, ConcurrentRelay.class).start(2);
-        cluster.hub()
-            .startAll(Stream.of("a", "b", "c").map((id) -> ChildSpec.of(id, Relay.class, "")).toList())
-            .join()
-            .orThrow();
+        Children.start(cluster.hub(), Stream.of("a", "b", "c").map((id) -> ChildSpec.of(id, Relay.class, "")).toList());
         cluster.hub().start(ChildSpec.of("concurrent", ConcurrentRelay.class, "")).join().orThrow();
         TestMember ofA = cluster.awaitRunning("a");
         if (cluster.awaitRunning("b") == ofA) {

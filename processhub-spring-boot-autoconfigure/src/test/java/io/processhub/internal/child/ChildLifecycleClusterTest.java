@@ -2,7 +2,6 @@ package io.processhub.internal.child;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildError;
@@ -16,6 +15,7 @@ import io.processhub.MessageReceiver;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StartOptions;
 import io.processhub.StartResult;
+import io.processhub.support.Children;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.AutoClose;
@@ -54,10 +54,7 @@ class ChildLifecycleClusterTest {
 
     @Test
     void callsWaitUntilChildHasInitialized() {
-        List<ChildSpec> specs = IntStream.range(0, 50)
-            .mapToObj((i) -> ChildSpec.of("beginner" + i, SlowInitializer.class))
-            .toList();
-        hub.startAll(specs).join().orThrow();
+        List<ChildSpec> specs = Children.start(hub, "beginner", SlowInitializer.class, 50);
         assertThat(specs.stream().map((spec) -> hub.ask(spec.key().value(), "name", String.class)).toList()).allSatisfy(
                 (answer) -> assertThat(answer).succeedsWithin(TestApplications.LONG).asString().startsWith("beginner"));
     }
@@ -102,10 +99,8 @@ class ChildLifecycleClusterTest {
 
     @Test
     void permanentChildThatReturnsImmediatelyIsReportedWithHint(CapturedOutput output) {
-        hub.startAll(List.of(ChildSpec.of("hasty1", ReturnsImmediately.class),
-                ChildSpec.of("hasty2", ReturnsImmediately.class)))
-            .join()
-            .orThrow();
+        Children.start(hub, ChildSpec.of("hasty1", ReturnsImmediately.class),
+                ChildSpec.of("hasty2", ReturnsImmediately.class));
         await().until(() -> claim("hasty1").incarnation() > 2);
         assertThat(claim("hasty1").error()).contains("its run method returned", "transient");
         assertThat(

@@ -36,6 +36,7 @@ import io.processhub.UpdateResult;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleStats;
 import io.processhub.internal.schedule.ScheduleStatus;
+import io.processhub.support.Children;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
@@ -121,11 +122,9 @@ class PauseClusterTest {
             Application.WANTED.set(List.of(counter("sourced")));
             hub.refreshAsync().join();
             RestartPolicy once = RestartPolicy.DEFAULT.withMode(RestartPolicy.Mode.TEMPORARY);
-            hub.startAll(List.of(ChildSpec.of("done", "job", "returns").restart(once),
+            Children.start(hub, ChildSpec.of("done", "job", "returns").restart(once),
                     ChildSpec.of("broken", "job", "throws").restart(once), counter("stopped"), counter("paused"),
-                    counter("running")))
-                .join()
-                .orThrow();
+                    counter("running"));
             hub.pause("paused").join().orThrow();
             hub.stopAll(List.of("stopped", "paused")).join().orThrow();
             Application.WANTED.set(List.of());
@@ -214,9 +213,7 @@ class PauseClusterTest {
         try (ClusterTestKit cluster = TestApplications.kit(Application.class, Timed.class).clock(clock).start(1)) {
             ProcessHubTemplate hub = cluster.hub();
             Timed timed = cluster.members().getFirst().bean(Timed.class);
-            hub.startAll(List.of(ChildSpec.of("paused", "sleeper", null), ChildSpec.of("control", "sleeper", null)))
-                .join()
-                .orThrow();
+            Children.start(hub, ChildSpec.of("paused", "sleeper", null), ChildSpec.of("control", "sleeper", null));
             Stream.of("paused", "control")
                 .forEach((id) -> hub.client(SleeperApi.class, id).wakeAt(clock.instant().plusSeconds(60)));
             await()

@@ -41,10 +41,6 @@ class StateContextClusterTest {
     @AutoClose
     private final TestApplications applications = new TestApplications();
 
-    private ProcessHubTemplate application(Class<?> application, String... properties) {
-        return this.applications.startHub(application, properties);
-    }
-
     private static JournalApi start(ProcessHubTemplate hub) {
         hub.start(ChildSpec.of("journal", Journal.class)).join().orThrow();
         return hub.client(JournalApi.class, "journal");
@@ -57,7 +53,7 @@ class StateContextClusterTest {
         ProcessHubTemplate one = first.getBean(ProcessHubTemplate.class);
         JournalApi journal = start(one);
         Page page = journal.write("first", Instant.parse("2026-11-23T10:15:30.123456789Z"));
-        ProcessHubTemplate other = application(Application.class, hot);
+        ProcessHubTemplate other = this.applications.startHub(Application.class, hot);
         await().until(() -> one.members().size() == 2 && other.members().size() == 2);
         first.close();
         assertThat(other.client(JournalApi.class, "journal").pages()).containsExactly(page);
@@ -78,7 +74,7 @@ class StateContextClusterTest {
 
     @Test
     void theSizeOfAStateIsLimitedByASetting() {
-        ProcessHubTemplate hub = application(Application.class, "processhub.max-state-size=2KB");
+        ProcessHubTemplate hub = this.applications.startHub(Application.class, "processhub.max-state-size=2KB");
         JournalApi journal = start(hub);
         journal.write("x".repeat(1_500), Instant.EPOCH);
         assertThatExceptionOfType(RuntimeException.class)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -82,11 +82,23 @@ class MemberLogClusterTest {
         }
     }
 
-    @Test
-    void failureCausedByShutdownIsSuppressed() {
-        LogRecord promotion = line(Level.SEVERE, PARTITIONS, "Promotion of 135 partitions failed.");
-        assertThat(MemberLogFilter.isRelevant(promotion, true)).isTrue();
-        assertThat(MemberLogFilter.isRelevant(promotion, false)).isFalse();
+    @ParameterizedTest
+    @CsvSource(delimiter = '|',
+            textBlock = """
+                    # level | logger | message | running | logged
+                    SEVERE  | internal.partition.operation.PromotionCommitOperation | Promotion of 135 partitions failed. | true | true
+                    SEVERE  | internal.partition.operation.PromotionCommitOperation | Promotion of 135 partitions failed. | false | false
+                    SEVERE  | map.impl.mapstore.writebehind.StoreWorker | lost | false | true
+                    WARNING | spi.impl.operationservice.Operations | Future.complete(Object) on completed future. Request: … | true | false
+                    WARNING | spi.impl.operationservice.Operations | Future.complete(Object) on completed future. Request: … | false | false
+                    SEVERE  | internal.cluster.impl.operations.LockClusterStateOp | Still have pending migration tasks, cannot lock cluster state! New state: … | true | false
+                    WARNING | internal.cluster.impl.TcpIpJoiner | While changing cluster state to FROZEN! … | true | false
+                    WARNING | internal.cluster.impl.TcpIpJoiner | Could not change cluster state to FROZEN in time. | true | true
+                    """)
+    void onlyShutdownFailuresLateResponsesAndRetriedMergesAreSuppressed(String level, String logger, String message,
+            boolean running, boolean logged) {
+        LogRecord line = line(Level.parse(level), "com.hazelcast." + logger, message);
+        assertThat(MemberLogFilter.isRelevant(line, running)).isEqualTo(logged);
     }
 
     @Test
@@ -98,41 +110,12 @@ class MemberLogClusterTest {
     }
 
     @Test
-    void storeFailureDuringShutdownIsLogged() {
-        LogRecord store = line(Level.SEVERE, "com.hazelcast.map.impl.mapstore.writebehind.StoreWorker", "lost");
-        assertThat(MemberLogFilter.isRelevant(store, false)).isTrue();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = { true, false })
-    void lateResponseWarningIsSuppressed(boolean running) {
-        assertThat(MemberLogFilter.isRelevant(line(Level.WARNING, "com.hazelcast.spi.impl.operationservice.Operations",
-                "Future.complete(Object) on completed future. Request: …"), running))
-            .isFalse();
-    }
-
-    @Test
     void heartbeatsThatKeepArrivingExpiredAreReportedOnceButABurstAfterAPauseIsNot() {
         MemberLogFilter.ExpiredHeartbeats expired = new MemberLogFilter.ExpiredHeartbeats(Duration.ofSeconds(1));
         List<Integer> reported = Stream.of(0, 1, 2, 3, 10_000, 10_001, 20_000, 21_000, 22_000, 23_000, 24_000)
             .filter((millis) -> expired.isPersistent(Duration.ofMillis(millis).toNanos()))
             .toList();
         assertThat(reported).containsExactly(22_000);
-    }
-
-    @Test
-    void mergeFailureIsSuppressedIfItIsRetried() {
-        assertThat(MemberLogFilter
-            .isRelevant(line(Level.SEVERE, "com.hazelcast.internal.cluster.impl.operations.LockClusterStateOp",
-                    "Still have pending migration tasks, cannot lock cluster state! New state: …"), true))
-            .isFalse();
-        String joiner = "com.hazelcast.internal.cluster.impl.TcpIpJoiner";
-        assertThat(MemberLogFilter.isRelevant(line(Level.WARNING, joiner, "While changing cluster state to FROZEN! …"),
-                true))
-            .isFalse();
-        assertThat(MemberLogFilter
-            .isRelevant(line(Level.WARNING, joiner, "Could not change cluster state to FROZEN in time."), true))
-            .isTrue();
     }
 
     private static LogRecord line(Level level, String logger, String message) {

@@ -1,8 +1,6 @@
 package io.processhub.internal.hazelcast;
 
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletionException;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
@@ -22,6 +20,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -41,10 +40,6 @@ class StateMergeClusterTest {
         Config config = HazelcastConfigs.of(HazelcastSettings.DEFAULT);
         return this.network
             .start((quorum == 0) ? config : HazelcastConfigs.protect(config, "hub", new MapQuorum(quorum)));
-    }
-
-    private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
     private static StateClaim claim(String key, long epoch) {
@@ -84,7 +79,7 @@ class StateMergeClusterTest {
     }
 
     /** Read a state. Opening it with epoch 0 does not modify it. */
-    private static StateCopy state(HazelcastStateStore store, String key) throws Exception {
+    private static StateCopy state(HazelcastStateStore store, String key) {
         return get(store.open(claim(key, 0)));
     }
 
@@ -98,10 +93,10 @@ class StateMergeClusterTest {
             .untilAsserted(
                     () -> assertThat(get(right.save(claim("child", 5), 1, bytes(1)))).isEqualTo(new Stamp(5, 1)));
         this.network.split(winner, loser);
-        await().untilAsserted(() -> assertThatExceptionOfType(ExecutionException.class)
+        await().untilAsserted(() -> assertThatExceptionOfType(CompletionException.class)
             .isThrownBy(() -> get(right.save(claim("child", 5), 2, bytes(2))))
             .withCauseInstanceOf(SplitBrainProtectionException.class));
-        assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> get(right.open(claim("child", 6))))
+        assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> get(right.open(claim("child", 6))))
             .withCauseInstanceOf(SplitBrainProtectionException.class);
         await().ignoreExceptions()
             .untilAsserted(() -> assertThat(get(left.open(claim("child", 6))).epoch()).isEqualTo(6));

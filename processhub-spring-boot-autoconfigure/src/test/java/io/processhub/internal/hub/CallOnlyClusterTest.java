@@ -13,6 +13,7 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Quorum;
 import io.processhub.StoredEntities;
+import io.processhub.support.Children;
 import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.Counters.Web;
 import io.processhub.support.Counters.Worker;
@@ -43,9 +44,7 @@ class CallOnlyClusterTest {
         assertRetryable(() -> web.send(CounterApi.class, "a", (counter) -> counter.add(1)));
 
         ProcessHubTemplate worker = this.cluster.startHub(Worker.class);
-        worker.startAll(List.of(ChildSpec.of("m", "meter", null), ChildSpec.of("brief", "meter", null)))
-            .join()
-            .orThrow();
+        Children.start(worker, ChildSpec.of("m", "meter", null), ChildSpec.of("brief", "meter", null));
         await().until(() -> web.find("brief").isPresent());
         Set<Integer> seen = ConcurrentHashMap.newKeySet();
         entities.watch("a", (state) -> state.ifPresent(seen::add));

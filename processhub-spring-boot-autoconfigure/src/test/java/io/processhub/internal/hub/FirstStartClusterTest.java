@@ -71,7 +71,7 @@ class FirstStartClusterTest {
     @Test
     void childStoppedAfterStoreQueryStaysStopped(CapturedOutput output) throws Exception {
         TestMember member = this.hubs.join();
-        member.template.startAll(specs("a", "b")).join().orThrow();
+        member.startAll(specs("a", "b"));
         member.template.stop("b").join().orThrow();
         begin(member, "a", "b", "c");
         await().untilAsserted(() -> assertThat(output).contains("1 started, 1 already existed, 1 remain stopped"));

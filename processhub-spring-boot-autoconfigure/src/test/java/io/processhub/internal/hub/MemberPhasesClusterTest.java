@@ -233,7 +233,6 @@ class MemberPhasesClusterTest {
         assertThat(seen).doesNotContain(Optional.empty());
     }
 
-    @Tag("long")
     @Test
     void aWatchOnACallOnlyMemberWaitsWhileTheOnlyWorkerIsReplaced() {
         try (TestApplications cluster = TestApplications.withPreset(H2Databases.url(),
@@ -253,7 +252,9 @@ class MemberPhasesClusterTest {
                 cluster.jdbc().execute("alter table PROCESSHUB_CHILD rename to UNREADABLE");
                 released.complete(true);
             });
-            ProcessHubTemplate successor = cluster.startHub(HeldAtStartup.class);
+            // It loads them at its next periodic synchronization.
+            ProcessHubTemplate successor = cluster.startHub(HeldAtStartup.class,
+                    "processhub.synchronization.pubsub.sync-interval=1s");
             await().until(() -> successor.quorum().held());
             await().during(Duration.ofSeconds(2)).until(() -> !seen.contains(Optional.empty()));
             cluster.jdbc().execute("alter table UNREADABLE rename to PROCESSHUB_CHILD");

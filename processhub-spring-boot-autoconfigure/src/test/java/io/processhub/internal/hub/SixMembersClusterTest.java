@@ -1,7 +1,6 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +12,6 @@ import java.util.stream.IntStream;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
-import io.processhub.DistributionStrategy;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
@@ -44,19 +42,15 @@ class SixMembersClusterTest {
     void childrenRunOnTheirRingOwnersAndEveryMemberIsNotified() throws Exception {
         try (TestHubs hubs = new TestHubs().recordRegistryEvents()) {
             hubs.join(6);
-            assertThat(start(hubs)).isEqualTo(owners(hubs, new ConsistentHashing()));
+            Map<ChildKey, List<Member>> owners = new ConsistentHashing().owners(SPECS,
+                    hubs.members().getFirst().hub.members(), 1);
+            assertThat(start(hubs))
+                .allSatisfy((key, member) -> assertThat(owners.get(key).getFirst().id()).isEqualTo(member));
             assertAllMembersNotified(hubs, ProcessHubEvent.RegistryInserted.class, (event) -> event.row().key());
             assertEveryoneKnowsTheSpecs(hubs);
             failAll(hubs);
             stop(hubs);
         }
-    }
-
-    private static Map<ChildKey, MemberId> owners(TestHubs hubs, DistributionStrategy strategy) {
-        Map<ChildKey, MemberId> owners = new HashMap<>();
-        strategy.owners(SPECS, hubs.members().getFirst().hub.members(), 1)
-            .forEach((key, owning) -> owners.put(key, owning.getFirst().id()));
-        return owners;
     }
 
     /**

@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.hazelcast.core.HazelcastInstance;
-import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
@@ -234,7 +233,8 @@ class HubMetersClusterTest {
             assertThat(minority.sum("processhub_children")).isZero();
             assertThat(alone().hub().children(Scope.LOCAL)).as("local children, none reported as running")
                 .hasSize((int) taken)
-                .noneMatch((row) -> states(alone(), row).contains(Claim.State.RUNNING));
+                .map((row) -> row.claimOf(alone().hub().localMember().id()))
+                .noneMatch((claim) -> claim.state() == Claim.State.RUNNING);
             assertThat(sum(others(), "processhub_members")).isEqualTo(4);
             assertThat(sum(others(), "processhub_quorum")).isEqualTo(2);
             assertThat(sum(others(), "processhub_takeover_total")).isEqualTo(taken).isPositive();
@@ -253,14 +253,6 @@ class HubMetersClusterTest {
                 "Children moved from " + alone + " (lost) to ", "Member " + alone + " joined",
                 "drain " + alone + " from the application", "Children moved from " + alone + " (leaving) to ",
                 "Hub default: Drained this member", "reset the cluster size to 2 from the application"));
-    }
-
-    private static List<Claim.State> states(WebMember holder, ChildRecord row) {
-        return row.claims()
-            .stream()
-            .filter((claim) -> claim.member().equals(holder.hub().localMember().id()))
-            .map(Claim::state)
-            .toList();
     }
 
     private void heal() {

@@ -1,7 +1,6 @@
 package io.processhub.internal.migration;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -35,13 +34,13 @@ class HotSwapClusterTest {
     }
 
     private List<TestMember> start(TestHubs hubs, int members, int children, Duration interval) throws Exception {
-        List<TestMember> joined = new ArrayList<>();
+
         for (int i = 0; i < members; i++) {
-            joined.add(join(hubs, interval));
+            join(hubs, interval);
         }
-        joined.getFirst().startAll("p", "pulse", children);
+        hubs.members().getFirst().startAll("p", "pulse", children);
         hubs.awaitRunning(children);
-        return joined;
+        return List.copyOf(hubs.members());
     }
 
     @Tag("extended")

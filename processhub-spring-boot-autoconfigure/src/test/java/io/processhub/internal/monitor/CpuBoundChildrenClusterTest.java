@@ -1,12 +1,11 @@
 package io.processhub.internal.monitor;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
@@ -15,6 +14,7 @@ import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.PlainApplication;
 import io.processhub.actuate.HubHealthAutoConfiguration;
+import io.processhub.support.Children;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -45,19 +45,13 @@ class CpuBoundChildrenClusterTest {
     @BeforeAll
     static void startCpuBoundChildren() {
         cluster = TestApplications.kit(Application.class).start(2);
-        List<ChildSpec> specs = new ArrayList<>();
-        for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 2; i++) {
-            specs.add(ChildSpec.of("hog" + i, Hog.class));
-        }
-        cluster.hub().startAll(specs).join().orThrow();
+        Children.start(cluster.hub(), "hog", Hog.class, Runtime.getRuntime().availableProcessors() + 2);
         cluster.awaitAllRunning();
     }
 
     @Test
     void otherChildrenStartRespondAndMove() {
-        ChildSpec[] specs = { ChildSpec.of("a", Listener.class), ChildSpec.of("b", Listener.class),
-                ChildSpec.of("c", Listener.class) };
-        cluster.hub().startAll(List.of(specs)).join().orThrow();
+        Stream.of("a", "b", "c").forEach((id) -> Children.start(cluster.hub(), ChildSpec.of(id, Listener.class)));
         assertThat(cluster.hub().ask("a", "virtual?", Boolean.class)).succeedsWithin(LONG).isEqualTo(true);
         TestMember before = cluster.awaitRunning("a");
         TestMember after = cluster.members().stream().filter((member) -> member != before).findFirst().orElseThrow();
@@ -68,10 +62,7 @@ class CpuBoundChildrenClusterTest {
     @Test
     void childrenOfKilledMemberAreTakenOver() {
         TestMember third = cluster.join();
-        List<ChildSpec> specs = IntStream.range(0, 60)
-            .mapToObj((i) -> ChildSpec.of("orphan" + i, Listener.class))
-            .toList();
-        cluster.hub().startAll(specs).join().orThrow();
+        List<ChildSpec> specs = Children.start(cluster.hub(), "orphan", Listener.class, 60);
         String orphan = specs.stream()
             .map((spec) -> spec.key().value())
             .filter((id) -> cluster.awaitRunning(id) == third)
@@ -85,11 +76,9 @@ class CpuBoundChildrenClusterTest {
     /** Waiting for class initialization pins the carrier thread without using the CPU. */
     @Test
     void childrenWaitingForClassInitializationDoNotStarveOthers() {
-        List<ChildSpec> specs = IntStream.range(0, Runtime.getRuntime().availableProcessors() + 2)
-            .mapToObj((i) -> ChildSpec.of("early" + i, BlockedOnClassInit.class))
-            .toList();
         try {
-            cluster.hub().startAll(specs).join().orThrow();
+            Children.start(cluster.hub(), "early", BlockedOnClassInit.class,
+                    Runtime.getRuntime().availableProcessors() + 2);
             cluster.hub().start(ChildSpec.of("other", Listener.class)).join().orThrow();
             assertThat(cluster.hub().ask("other", "virtual?", Boolean.class)).succeedsWithin(LONG).isEqualTo(true);
         }

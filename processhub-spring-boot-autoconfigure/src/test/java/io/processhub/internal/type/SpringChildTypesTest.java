@@ -15,6 +15,7 @@ import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.type.CommonTypes.Feed;
 import io.processhub.internal.type.CommonTypes.Idle;
+import io.processhub.support.SleepingChild;
 import jakarta.annotation.PreDestroy;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -192,11 +193,7 @@ class SpringChildTypesTest {
     }
 
     @HubProcess("shared")
-    static class Shared implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) {
-        }
+    static class Shared extends SleepingChild {
 
     }
 
@@ -236,11 +233,7 @@ class SpringChildTypesTest {
     }
 
     @HubProcess(" ")
-    static class Blank implements ChildProcess<Void> {
-
-        @Override
-        public void run(ChildContext<Void> child) {
-        }
+    static class Blank extends SleepingChild {
 
     }
 
@@ -264,16 +257,12 @@ class SpringChildTypesTest {
     }
 
     @HubProcess("undecided")
-    static class Undecided implements ChildProcess<Void> {
+    static class Undecided extends SleepingChild {
 
         Undecided(Greeting greeting) {
         }
 
         Undecided(Greeting greeting, String text) {
-        }
-
-        @Override
-        public void run(ChildContext<Void> child) {
         }
 
     }

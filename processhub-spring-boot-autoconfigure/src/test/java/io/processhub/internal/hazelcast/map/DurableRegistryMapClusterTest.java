@@ -243,10 +243,10 @@ class DurableRegistryMapClusterTest {
     }
 
     private RejectedCommandsException refusal(List<RegistryCommand> commands) {
-        List<RejectedCommandsException> refusals = new ArrayList<>();
-        assertThatExceptionOfType(CompletionException.class).isThrownBy(() -> apply(commands))
-            .satisfies((ex) -> refusals.add((RejectedCommandsException) ex.getCause()));
-        return refusals.getFirst();
+        return (RejectedCommandsException) assertThatExceptionOfType(CompletionException.class)
+            .isThrownBy(() -> apply(commands))
+            .actual()
+            .getCause();
     }
 
     @Test

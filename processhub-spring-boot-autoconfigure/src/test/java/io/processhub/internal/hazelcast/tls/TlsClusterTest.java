@@ -33,6 +33,7 @@ import io.processhub.ChildSpec;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.tls.TlsMembers.Notes;
 import io.processhub.internal.hazelcast.tls.TlsMembers.Starting;
+import io.processhub.support.Children;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCa;
 import io.processhub.support.TestCa.Identity;
@@ -248,10 +249,8 @@ class TlsClusterTest {
         await().until(() -> Stream.of(a, b)
             .allMatch((member) -> member.hub().quorum().held()
                     && member.hub().members().stream().allMatch((other) -> other.isUp())));
-        a.hub()
-            .startAll(IDS.stream().map((id) -> ChildSpec.of(id, "notes", new Notes.Args("ARGS-MARKER"))).toList())
-            .join()
-            .orThrow();
+        Children.start(a.hub(),
+                IDS.stream().map((id) -> ChildSpec.of(id, "notes", new Notes.Args("ARGS-MARKER"))).toList());
         await().until(() -> a.childStarts() + b.childStarts() == IDS.size());
     }
 
