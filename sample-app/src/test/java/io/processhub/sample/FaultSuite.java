@@ -131,8 +131,9 @@ final class FaultSuite {
 
     private static List<Fault> stops(boolean isBrief, boolean preset) {
         int pauses = isBrief ? 3 : 20;
+        Duration pause = Duration.ofSeconds(isBrief ? 12 : 30);
         return List.of(
-                Fault.of("SIGSTOP of one for 30 s", freeze(2, Duration.ofSeconds(30))).stopping(Duration.ofSeconds(30)),
+                Fault.of("SIGSTOP of one for " + pause.toSeconds() + " s", freeze(2, pause)).stopping(pause).brief(),
                 Fault.of("SIGSTOP of the oldest for 20 s", freeze(0, Duration.ofSeconds(20)))
                     .stopping(Duration.ofSeconds(20))
                     .takenOverWithin(OLDEST_LOST),

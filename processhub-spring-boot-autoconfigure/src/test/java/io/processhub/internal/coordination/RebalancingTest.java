@@ -50,7 +50,8 @@ class RebalancingTest {
         one.tickAfter(Duration.ofMillis(800));
         assertThat(one.isRedistributing()).isFalse();
         one.nodes(A, B);
-        List<ProcessHubEvent> told = one.published(ProcessHubEvent.class).stream()
+        List<ProcessHubEvent> told = one.published(ProcessHubEvent.class)
+            .stream()
             .filter((event) -> event instanceof RedistributionStarted || event instanceof RedistributionEnded)
             .toList();
         assertThat(told).containsExactly(new RedistributionStarted(List.of(B.id()), List.of()),

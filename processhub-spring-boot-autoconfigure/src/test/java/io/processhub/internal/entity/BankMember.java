@@ -164,11 +164,11 @@ final class BankMember {
     private static String execute(String[] words, ConfigurableApplicationContext context) {
         ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
         return switch (words[0]) {
-            case "deposit" -> text(
-                        hub.entity(WalletApi.class, words[2], CallOptions.idempotent(words[3]).withEntityType(words[1]))
-                            .deposit(Long.parseLong(words[4])));
-            case "balance" -> text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1]))
-                    .balance());
+            case "deposit" ->
+                text(hub.entity(WalletApi.class, words[2], CallOptions.idempotent(words[3]).withEntityType(words[1]))
+                    .deposit(Long.parseLong(words[4])));
+            case "balance" ->
+                text(hub.entity(WalletApi.class, words[2], CallOptions.defaults().withEntityType(words[1])).balance());
             case "mirror" -> text(hub.entity(MirrorApi.class, words[1]).add(new Balance(0, 0)));
             case "library" -> ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toString();
             case "deactivations" -> deactivations.toString();

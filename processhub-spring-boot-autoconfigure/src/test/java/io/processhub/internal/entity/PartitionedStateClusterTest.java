@@ -199,11 +199,13 @@ class PartitionedStateClusterTest {
         this.cluster.split(member(0));
         List<String> empty = withBalance(0, 0);
         assertThat(empty).isNotEmpty().doesNotContainAnyElementsOf(local);
-        await().untilAsserted(() -> assertThat(this.losses).containsAll(
-                empty.stream().map((id) -> new StateLostEvent(ChildKey.of(id), StateLostEvent.Cause.NO_COPY)).toList()));
+        await().untilAsserted(() -> assertThat(this.losses).containsAll(empty.stream()
+            .map((id) -> new StateLostEvent(ChildKey.of(id), StateLostEvent.Cause.NO_COPY))
+            .toList()));
         // The loss of passivated entities is reported only after half a minute.
         int summaries = LongRun.size(0, 1);
-        await().until(() -> Collections.frequency(this.losses, new StateLostEvent(null, StateLostEvent.Cause.NO_COPY)) >= summaries);
+        await().until(() -> Collections.frequency(this.losses,
+                new StateLostEvent(null, StateLostEvent.Cause.NO_COPY)) >= summaries);
         assertThat(member(0).bean(MeterRegistry.class)
             .get("processhub.state.lost")
             .tag("cause", "no-copy")

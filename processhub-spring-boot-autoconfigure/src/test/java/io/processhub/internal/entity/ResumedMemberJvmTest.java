@@ -35,9 +35,8 @@ class ResumedMemberJvmTest {
     private static void deposit(JvmCluster cluster, int member, int round) {
         for (int wallet = 0; wallet < WALLETS; wallet++) {
             String command = "deposit wallet " + wallet + " key-" + round + " 1";
-            assertThat(await()
-                .until(() -> cluster.sendAndWait(member, command),
-                        (reply) -> reply != null && !reply.startsWith("error")))
+            assertThat(await().until(() -> cluster.sendAndWait(member, command),
+                    (reply) -> reply != null && !reply.startsWith("error")))
                 .isEqualTo(round + " " + round);
         }
     }

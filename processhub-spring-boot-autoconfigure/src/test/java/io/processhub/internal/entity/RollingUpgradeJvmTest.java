@@ -52,7 +52,8 @@ class RollingUpgradeJvmTest {
             AtomicBoolean running = new AtomicBoolean(true);
             CompletableFuture<Void> callers = bank.callers((client, caller) -> deposit(client, caller, running));
             awaitProgress(callers);
-            // The short form rolls back in the middle of the upgrade, and the long form also after it.
+            // The short form rolls back in the middle of the upgrade, and the long form
+            // also after it.
             List<Map.Entry<Integer, Path>> steps = List.of(Map.entry(0, current), Map.entry(1, current),
                     Map.entry(0, released), Map.entry(2, current), Map.entry(0, current), Map.entry(1, released),
                     Map.entry(0, released), Map.entry(2, released));

@@ -146,7 +146,8 @@ class MessageLimitsClusterTest {
 
         await()
             .until(() -> meters.get("processhub.messages.limit.overdue").tag("limit", "invoice").gauge().value() >= 1);
-        await().untilAsserted(() -> assertThat(meters.get("processhub.messages.limit.due").gauge().value()).isEqualTo(30));
+        await()
+            .untilAsserted(() -> assertThat(meters.get("processhub.messages.limit.due").gauge().value()).isEqualTo(30));
         hub.send(RefundApi.class, "other", (refund) -> refund.submit("other"));
         awaitAccepted(1);
         assertThat(events).containsExactly("begin");

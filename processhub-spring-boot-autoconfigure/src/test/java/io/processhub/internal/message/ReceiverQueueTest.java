@@ -49,7 +49,8 @@ class ReceiverQueueTest {
         keys("a-remote", 100).forEach(this.queue::addFresh);
         this.queue.addToBacklog(ChildKey.of("b"));
         this.queue.addFresh(ChildKey.of("a9999"));
-        await().during(Duration.ofMillis(100)).untilAsserted(() -> assertThat(this.turns).hasSize(22).contains("a0", "a3", "b", "a9999"));
+        await().during(Duration.ofMillis(100))
+            .untilAsserted(() -> assertThat(this.turns).hasSize(22).contains("a0", "a3", "b", "a9999"));
     }
 
     @Test
@@ -68,7 +69,8 @@ class ReceiverQueueTest {
         Stream.of("a", "a", "a", "b").map(ChildKey::of).forEach(this.queue::addFresh);
         await().during(Duration.ofMillis(100)).untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b"));
         this.completions.release(100);
-        await().during(Duration.ofMillis(100)).untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b", "a"));
+        await().during(Duration.ofMillis(100))
+            .untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b", "a"));
     }
 
 }

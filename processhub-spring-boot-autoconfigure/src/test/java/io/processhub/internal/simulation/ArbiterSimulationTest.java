@@ -36,10 +36,8 @@ class ArbiterSimulationTest {
 
     @Test
     void childIsNeverActiveTwiceDespiteFormerPrimaries() {
-        assertCallsComplete(20,
-                (seed) -> Chaos.fightWithDeposedArbiter(seed,
-                        (seed % 4 < 2) ? ARBITER
-                                : new LoneVoterArbiter(Duration.ofSeconds(30), Duration.ofSeconds(10))));
+        assertCallsComplete(20, (seed) -> Chaos.fightWithDeposedArbiter(seed,
+                (seed % 4 < 2) ? ARBITER : new LoneVoterArbiter(Duration.ofSeconds(30), Duration.ofSeconds(10))));
     }
 
     @Test

@@ -156,8 +156,7 @@ class DatabaseFailoverClusterTest {
                 PostgresServer replica = primary.startReplica(true);
                 DatabaseEndpoint endpoint = new DatabaseEndpoint(primary.url());
                 AccountCluster cluster = new AccountCluster(endpoint.url() + IDLE_TIMEOUT,
-                        List.of(Accounts.class, Job.class), TIME_LIMIT, POOL,
-                        VALIDATION)) {
+                        List.of(Accounts.class, Job.class), TIME_LIMIT, POOL, VALIDATION)) {
             assertSlowPartnersAreAwaited(cluster);
             assertThat(output).doesNotContain(CLOSING);
 
@@ -172,7 +171,9 @@ class DatabaseFailoverClusterTest {
     @Test
     @Tag("long")
     void slowPartnersAreAwaitedWithoutAnIdleTimeoutAndOnOtherDatabases() throws Exception {
-        try (TestDatabase postgres = TestDatabase.postgres(); TestDatabase mariaDb = TestDatabase.mariaDb(); TestDatabase mySql = TestDatabase.mySql()) {
+        try (TestDatabase postgres = TestDatabase.postgres();
+                TestDatabase mariaDb = TestDatabase.mariaDb();
+                TestDatabase mySql = TestDatabase.mySql()) {
             for (String url : List.of(postgres.url(), mariaDb.url(), mySql.url())) {
                 try (AccountCluster cluster = new AccountCluster(url, List.of(Accounts.class, Job.class), TIME_LIMIT,
                         POOL)) {

@@ -64,9 +64,10 @@ class FormerPrimaryClusterTest {
     private static final Duration OUTAGE_AFTER_STOP = Duration.ofSeconds(5);
 
     private final ClusterTestKit kit = TestApplications.kit(Accounts.class)
-        .properties("processhub.preset=database", "processhub.cluster.silence-timeout=10s", "processhub.lease-duration=1s",
-                "processhub.cluster.join.mode=database", "processhub.durability.initialize-schema=always",
-                "spring.datasource.hikari.minimum-idle=0", "logging.level.io.processhub=info");
+        .properties("processhub.preset=database", "processhub.cluster.silence-timeout=10s",
+                "processhub.lease-duration=1s", "processhub.cluster.join.mode=database",
+                "processhub.durability.initialize-schema=always", "spring.datasource.hikari.minimum-idle=0",
+                "logging.level.io.processhub=info");
 
     private final List<DatabaseEndpoint> names = new ArrayList<>();
 

@@ -235,7 +235,8 @@ abstract class MessageContract {
         switch (how) {
             case "replace" -> {
                 // An idle receiver would run the first replacement if it were due.
-                this.hub.send(to.message((a) -> a.insert(-2)).named("n").after(idle ? Duration.ofDays(1) : Duration.ZERO));
+                this.hub
+                    .send(to.message((a) -> a.insert(-2)).named("n").after(idle ? Duration.ofDays(1) : Duration.ZERO));
                 this.hub.send(to.message((a) -> a.insert(2)).named("n"));
             }
             case "cancel" -> this.hub.cancelMessage(to.id(), "n");

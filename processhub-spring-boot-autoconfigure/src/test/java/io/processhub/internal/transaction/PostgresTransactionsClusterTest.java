@@ -123,7 +123,9 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
             a.add(1);
             if (attempts.incrementAndGet() == 1) {
                 int session = a.jdbc().queryForObject("select pg_backend_pid()", Integer.class);
-                CompletableFuture.runAsync(() -> this.cluster.jdbc().execute("select pg_terminate_backend(" + session + ", 60000)")).join();
+                CompletableFuture
+                    .runAsync(() -> this.cluster.jdbc().execute("select pg_terminate_backend(" + session + ", 60000)"))
+                    .join();
                 if (noticedByMethod) {
                     a.book(2);
                 }

@@ -127,7 +127,7 @@ abstract class QueryContract {
         Handle account = holding("durable", FixedPlacement.id(), 1);
         this.hub.stop(account.id()).join().orThrow();
         this.cluster.jdbc()
-.update("update PROCESSHUB_ENTITY set content = ? where child_key = ?",
+            .update("update PROCESSHUB_ENTITY set content = ? where child_key = ?",
                     content.getBytes(StandardCharsets.UTF_8), account.id());
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(account.call()::amounts)
             .matches(ChildCallException::wasNotExecuted);

@@ -79,7 +79,9 @@ class BackgroundConnectionsClusterTest {
         partner.reportsHang = false;
         partner.auditDue = false;
         partner.response.complete(null);
-        await().during(Duration.ofMillis(200)).until(() -> partner.waiting.get() == 0 && kit.messages().stream().allMatch((message) -> message.deadLetter()));
+        await().during(Duration.ofMillis(200))
+            .until(() -> partner.waiting.get() == 0
+                    && kit.messages().stream().allMatch((message) -> message.deadLetter()));
         partner.response = new CompletableFuture<>();
         partner.completed.set(0);
     }
