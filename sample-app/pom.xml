@@ -185,7 +185,7 @@
           <forkCount>1</forkCount>
           <systemPropertyVariables>
             <!-- Most conditions send HTTP requests, which take processor time from the members. -->
-            <processhub.tests.poll-millis>100</processhub.tests.poll-millis>
+            <tests.poll-millis>100</tests.poll-millis>
             <!-- For tests that start members as separate processes. -->
             <sample.jar>${project.build.directory}/${project.build.finalName}.jar</sample.jar>
             <build.started>${maven.build.timestamp}</build.started>

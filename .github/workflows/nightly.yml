@@ -14,6 +14,6 @@ jobs:
     with:
       script: long
       parts: >-
-        ["simulation", "library", "postgres-18", "applications", "slow-members", "faults", "faults-quorums", "faults-preset",
-        "faults-boot-4.1", "soak", "benchmarks"]
-      timeout: 360
+        ["simulation", "generated", "cluster", "data", "postgres-18", "applications", "slow-members", "faults", "faults-variants",
+        "soak", "benchmarks"]
+      timeout: 90

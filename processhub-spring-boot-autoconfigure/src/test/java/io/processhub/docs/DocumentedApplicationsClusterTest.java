@@ -40,7 +40,7 @@ class DocumentedApplicationsClusterTest {
     @Test
     void severalHubsExampleRuns(@TempDir Path directory) throws IOException {
         String[] properties = this.applications.cluster
-            .properties(settings(directory, "reference/configuration.md", "## Severalhubs"));
+            .properties(settings(directory, "reference/configuration.md", "## Several hubs"));
         // Bypass the harness's defaults, which would override the documented lease.
         try (ConfigurableApplicationContext application = TestApplications
             .run(new SpringApplicationBuilder(TwoHubsApplication.class), properties)) {

@@ -2,7 +2,7 @@ package io.processhub.support;
 
 /**
  * Scales tests for the long run. A regular build uses the small sizes. {@code .ci/long}
- * sets {@code -Dprocesshub.long=400}, which selects the large sizes and runs 400 times as
+ * sets {@code -Dprocesshub.long=10}, which selects the large sizes and runs ten times as
  * many seeds.
  */
 public final class LongRun {

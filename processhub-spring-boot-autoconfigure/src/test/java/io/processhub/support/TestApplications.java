@@ -52,7 +52,7 @@ public final class TestApplications implements AutoCloseable {
      * The timeout for everything that a test expects to happen, and the default of
      * {@code await()}. It only ends a failing test, so it allows for a very busy machine.
      */
-    public static final Duration LONG = Duration.ofSeconds(Long.getLong("processhub.tests.timeout", 120));
+    public static final Duration LONG = Duration.ofSeconds(Long.getLong("tests.timeout", 120));
 
     public final TestCluster cluster = new TestCluster();
 

@@ -22,7 +22,7 @@ public final class TestDefaultsExtension
     public TestDefaultsExtension() {
         Awaitility.setDefaultTimeout(TestApplications.LONG);
         Awaitility.setDefaultPollDelay(Duration.ZERO);
-        Awaitility.setDefaultPollInterval(Duration.ofMillis(Long.getLong("processhub.tests.poll-millis", 25)));
+        Awaitility.setDefaultPollInterval(Duration.ofMillis(Long.getLong("tests.poll-millis", 25)));
         // An exception on a thread of a killed member would otherwise fail whichever test
         // is waiting at that moment.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();

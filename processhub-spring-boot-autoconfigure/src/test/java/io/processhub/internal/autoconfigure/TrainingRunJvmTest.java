@@ -3,7 +3,6 @@ package io.processhub.internal.autoconfigure;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.UnaryOperator;
 
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
@@ -26,8 +25,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("extended")
 class TrainingRunJvmTest {
 
-    private static final UnaryOperator<TestJvm.Builder> TRAINING = (jvm) -> jvm
-        .options("-Dspring.context.exit=onRefresh");
+    private static TestJvm.Builder training(TestJvm.Builder jvm) {
+        return jvm.options("-Dspring.context.exit=onRefresh");
+    }
 
     @Test
     void trainingRunsDoNotJoinClusterAndNeedNoDatabase(@TempDir Path directory) throws Exception {
@@ -46,9 +46,9 @@ class TrainingRunJvmTest {
 
                 });
 
-            TestJvm byDefault = members.start("default", TRAINING);
+            TestJvm byDefault = members.start("default", TrainingRunJvmTest::training);
             // The live member occupies the port that this one is configured to use.
-            TestJvm listed = members.start("listed", TRAINING,
+            TestJvm listed = members.start("listed", TrainingRunJvmTest::training,
                     "processhub.cluster.join.members=127.0.0.1:" + members.cluster.port(),
                     "spring.main.sources=" + TestApplications.Database.class.getName() + ","
                             + ApplicationFaultsClusterTest.Counter.class.getName(),

@@ -28,7 +28,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("long")
 class PausedJvmTest {
 
-    private static final int TIMES = LongRun.size(3, 100);
+    private static final int TIMES = Integer.getInteger("tests.pauses", LongRun.size(3, 100));
 
     private static final int CHILDREN = 300;
 
