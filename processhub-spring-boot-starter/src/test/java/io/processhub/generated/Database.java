@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.generated.Plan.Setting;
@@ -74,6 +75,16 @@ final class Database implements AutoCloseable {
 
     JdbcTemplate jdbc() {
         return new JdbcTemplate(this.pool);
+    }
+
+    /** Return the rows of the hub's tables, for the analysis of a failure. */
+    List<String> dump() {
+        return Stream.of("CHILD", "ENTITY", "MESSAGE")
+            .flatMap((table) -> jdbc()
+                .queryForList("select t::text from " + tablePrefix() + table + " t", String.class)
+                .stream()
+                .map((row) -> table + " " + row))
+            .toList();
     }
 
     /** Hold a snapshot until the run ends, as a backup does. */

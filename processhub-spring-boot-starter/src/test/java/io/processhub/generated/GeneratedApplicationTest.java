@@ -17,7 +17,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /**
  * Runs applications that are generated from seeds, on real members and PostgreSQL. Each
- * run leaves its {@link Journal} in {@code target/generated/<seed>}.
+ * run leaves its {@link Journal} and the hub's tables in {@code target/generated/<seed>}.
  */
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

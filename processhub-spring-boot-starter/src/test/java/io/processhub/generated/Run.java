@@ -144,6 +144,7 @@ final class Run implements AutoCloseable {
         this.ending = true;
         CompletableFuture.anyOf(this.failure, CompletableFuture.allOf(loops.toArray(CompletableFuture[]::new))).join();
         await("all work has ended", this.audit::isSettled);
+        Files.write(Path.of("target", "generated", String.valueOf(this.plan.seed()), "tables"), this.database.dump());
         this.audit.assertSafe();
         if (!this.plan.isDisruptive()) {
             this.audit.assertQuiet();
