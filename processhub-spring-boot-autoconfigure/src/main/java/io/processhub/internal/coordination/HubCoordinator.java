@@ -317,7 +317,10 @@ public final class HubCoordinator {
             case CoordinatorInput.Received received -> receive(received.message());
             case CoordinatorInput.Start start -> this.parts.starts.begin(start);
             case CoordinatorInput.RollBackStart command -> this.parts.lateStarts.cancel(command);
-            case CoordinatorInput.Stop stop -> this.parts.stops.begin(stop);
+            case CoordinatorInput.Stop stop -> {
+                this.parts.lateStarts.cancel(stop);
+                this.parts.stops.begin(stop);
+            }
             case CoordinatorInput.SetPaused request -> this.parts.pauses.begin(request);
             case CoordinatorInput.Update update -> this.parts.registry.updateRequests().begin(update);
             case CoordinatorInput.MapResponse answered -> this.parts.mapResponses.onResponse(answered);

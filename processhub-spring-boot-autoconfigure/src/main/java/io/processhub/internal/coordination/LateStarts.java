@@ -1,15 +1,14 @@
 package io.processhub.internal.coordination;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.LocalMember;
@@ -20,16 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks start requests from this member that were reported as failed but may still take
- * effect. Such a request is either still in flight, or was executed without a response.
+ * effect, so that a rollback or a stop can cancel them. Such a request is either still in
+ * flight, or was executed without a response.
  * <p>
- * If the child appears in this member's copy of the registry within
- * {@link #GRACE_PERIOD}, it keeps running. If it appears after that, this member stops
- * it. This requires neither comparing clocks between members nor timely message delivery.
+ * No other start is undone, however late this member learns of it. The child may have run
+ * and stored its state on the other side of a partition, or during this member's pause.
  */
 final class LateStarts {
-
-    /** How long after the reported failure a start may still take effect. */
-    static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
     private final LocalMember member;
 
@@ -39,10 +35,8 @@ final class LateStarts {
 
     private final Duration retention;
 
-    /**
-     * The deadline after which a start must no longer take effect, by child and request.
-     */
-    private final Map<ChildKey, Map<Long, Instant>> deadlines = new HashMap<>();
+    /** Whether each start has been canceled, by child and request. */
+    private final Map<ChildKey, Map<Long, Boolean>> starts = new HashMap<>();
 
     LateStarts(LocalMember member, RegistryView view, MapCalls calls, Duration retention) {
         this.member = member;
@@ -53,42 +47,21 @@ final class LateStarts {
 
     /** Return the children whose start may still take effect. */
     Set<ChildKey> keys() {
-        return this.deadlines.keySet();
+        return this.starts.keySet();
     }
 
     /** Track children whose start was reported as failed but may have begun. */
     void add(long call, Collection<ChildKey> keys) {
         if (!keys.isEmpty()) {
-            closeAt(this.member.now().plus(GRACE_PERIOD), call, List.copyOf(keys));
+            keys.forEach((key) -> this.starts.computeIfAbsent(key, (_) -> new HashMap<>(1)).put(call, false));
             // Stop tracking after the time for which the registry keeps the records of
             // stopped children.
             this.member.later(this.retention, () -> untrack(call, keys));
         }
     }
 
-    private void closeAt(Instant due, long call, List<ChildKey> keys) {
-        keys.forEach((key) -> this.deadlines.computeIfAbsent(key, (k) -> new HashMap<>(1)).put(call, due));
-        this.member.timers().at(due, () -> keys.forEach((key) -> close(key, call, due)));
-    }
-
-    /** Accept a child that has appeared by its deadline, and stop tracking it. */
-    private void close(ChildKey key, long call, Instant due) {
-        ChildRecord row = this.view.get(key);
-        if (row != null && isOf(row, call) && due.equals(dueOf(key, call))) {
-            untrack(call, List.of(key));
-        }
-    }
-
-    private static boolean isOf(ChildRecord row, long call) {
-        return !row.isRemoved() && row.startId() == call;
-    }
-
-    private @Nullable Instant dueOf(ChildKey key, long call) {
-        return this.deadlines.getOrDefault(key, Map.of()).get(call);
-    }
-
     private void untrack(long call, Collection<ChildKey> keys) {
-        keys.forEach((key) -> this.deadlines.computeIfPresent(key, (k, byCall) -> {
+        keys.forEach((key) -> this.starts.computeIfPresent(key, (_, byCall) -> {
             byCall.remove(call);
             return byCall.isEmpty() ? null : byCall;
         }));
@@ -99,37 +72,44 @@ final class LateStarts {
      * appear later.
      */
     void cancel(CoordinatorInput.RollBackStart request) {
-        this.deadlines.forEach((key, byCall) -> {
-            if (byCall.replace(request.request(), Instant.MIN) != null) {
+        this.starts.forEach((key, byCall) -> {
+            if (byCall.replace(request.request(), true) != null) {
                 this.member.work().soon(key);
             }
         });
     }
 
-    /**
-     * Extend the deadlines of children that the application is starting again. The caller
-     * wants these children to run, so it does not matter which of the two requests starts
-     * them.
-     */
-    void extendDeadlines(CoordinatorInput.Start start) {
-        if (this.deadlines.isEmpty()) {
-            return;
-        }
-        Instant due = this.member.now().plus(start.timeout()).plus(GRACE_PERIOD);
-        start.specs().forEach((spec) -> {
-            for (long call : List.copyOf(this.deadlines.getOrDefault(spec.key(), Map.of()).keySet())) {
-                closeAt(due, call, List.of(spec.key()));
+    /** Cancel the starts that have not appeared yet, and that the stop would miss. */
+    void cancel(CoordinatorInput.Stop stop) {
+        for (ChildKey key : stop.keys()) {
+            ChildRecord row = this.view.get(key);
+            Map<Long, Boolean> byCall = this.starts.get(key);
+            if (byCall != null) {
+                byCall.replaceAll((call, canceled) -> canceled || row == null || row.startId() != call);
             }
-        });
+        }
     }
 
     /**
-     * Undo the start of a child that appeared after its deadline.
+     * Withdraw the cancellations for children that the application is starting again. The
+     * caller wants them to run, so it does not matter which request starts them.
+     */
+    void resume(CoordinatorInput.Start start) {
+        for (ChildSpec spec : start.specs()) {
+            Map<Long, Boolean> byCall = this.starts.get(spec.key());
+            if (byCall != null) {
+                byCall.replaceAll((_, _) -> false);
+            }
+        }
+    }
+
+    /**
+     * Undo a canceled start that has taken effect.
      * @return whether a registry command was issued
      */
     boolean reconcile(ChildKey key, @Nullable ChildRecord row) {
-        Instant due = (row == null || row.isRemoved()) ? null : dueOf(key, row.startId());
-        if (row == null || due == null || this.member.now().isBefore(due)) {
+        if (row == null || row.isRemoved()
+                || !this.starts.getOrDefault(key, Map.of()).getOrDefault(row.startId(), false)) {
             return false;
         }
         this.calls.add(new RegistryCommand.Withdraw(key, row.startId(), this.member.nowAsRemoval(), Ending.BY_HUB));

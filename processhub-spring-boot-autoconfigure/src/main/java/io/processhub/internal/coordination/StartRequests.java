@@ -76,7 +76,7 @@ final class StartRequests {
 
     private void decide(CoordinatorInput.Start call) {
         PendingStart start = new PendingStart(call);
-        this.lateStarts.extendDeadlines(call);
+        this.lateStarts.resume(call);
         if (this.quorums.isMissing()) {
             await(start);
             return;

@@ -47,7 +47,7 @@ class LateStartsTest {
     private void assertStays() {
         this.one.completeMapCalls();
         assertThat(this.one.take(Effect.StartChild.class)).hasSize(1);
-        this.one.tickAfter(LateStarts.GRACE_PERIOD.multipliedBy(3));
+        this.one.tickAfter(Duration.ofSeconds(30));
         this.one.completeMapCalls();
         assertThat(this.one.inMap(CHILD).isRemoved()).isFalse();
     }
@@ -59,16 +59,10 @@ class LateStartsTest {
     }
 
     @Test
-    void startWithinTheGracePeriodIsKept() {
+    void lateStartIsKept() {
+        this.one.tickAfter(Duration.ofMinutes(1));
         happens();
         assertStays();
-    }
-
-    @Test
-    void startAfterTheGracePeriodIsRolledBack() {
-        this.one.tickAfter(LateStarts.GRACE_PERIOD);
-        happens();
-        assertIsTakenBack();
     }
 
     @Test
@@ -88,8 +82,8 @@ class LateStartsTest {
     }
 
     @Test
-    void lateStartIsKeptIfTheChildWasRequestedAgain() {
-        this.one.tickAfter(LateStarts.GRACE_PERIOD);
+    void cancelledStartIsKeptIfTheChildWasRequestedAgain() {
+        this.one.receive(new CoordinatorInput.RollBackStart(1));
         List<Message.StartChildren> late = this.one.sent(CoordinatorHarness.A, Message.StartChildren.class);
         this.one.takeAll();
         start(2);
@@ -101,7 +95,7 @@ class LateStartsTest {
 
     @Test
     void childStartedByAnotherCallerIsKept() {
-        this.one.tickAfter(LateStarts.GRACE_PERIOD);
+        this.one.receive(new CoordinatorInput.RollBackStart(1));
         this.one.runsOn(CoordinatorHarness.A, 1);
         assertStays();
     }

@@ -15,24 +15,21 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests start requests that are delayed in the network. */
 class LateStartScenarioTest {
 
-    /**
-     * Exceeds the 10 s call timeout plus the 10 s in which a late start is still
-     * accepted.
-     */
+    /** Exceeds the 10 s timeout of a start. */
     private static final Duration TOO_LATE = Duration.ofSeconds(25);
 
     @ParameterizedTest
     @MethodSource("tolerances")
-    void abandonedStartIsRolledBack(PartitionToleranceStrategy tolerance) {
+    void lateStartDoesNotUndoTheRequestersStop(PartitionToleranceStrategy tolerance) {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), tolerance);
         ChildKey key = stage.child(stage.b(), stage.c());
         stage.simulation()
@@ -42,6 +39,7 @@ class LateStartScenarioTest {
         stage.start(key, stage.a());
         stage.await("the start result", () -> stage.simulation().client().completedCalls() == 1);
         assertThat(stage.simulation().client().errors()).hasOnlyElementsOfType(ChildError.TimedOut.class);
+        stage.simulation().client().stop(stage.a(), List.of(key));
         stage.await("the start", () -> stage.a().view().get(key) != null);
         stage.await("the child's removal",
                 () -> stage.simulation().alive().stream().allMatch((node) -> isGone(node, key)));
@@ -70,12 +68,19 @@ class LateStartScenarioTest {
         assertThat(client.errors()).containsExactly(new ChildError.Refused(key, Message.StartResponse.STOPPED));
     }
 
-    @Test
-    void configuredChildKeepsRunningWhenTheRequesterIsPartitionedBeforeTheResponse() {
+    /** Stopping the child after the partition would delete its state. */
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void childKeepsRunningWhenTheRequesterIsPartitionedBeforeTheResponse(boolean configured) {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(3, true));
         Simulation simulation = stage.simulation();
         ChildKey key = stage.child(stage.b(), stage.a());
-        simulation.client().startUnlessStopped(stage.c(), List.of(Simulation.spec(key)));
+        if (configured) {
+            simulation.client().startUnlessStopped(stage.c(), List.of(Simulation.spec(key)));
+        }
+        else {
+            stage.start(key, stage.c());
+        }
         stage.await("the start", () -> stage.b().view().get(key) != null);
         stage.dropMessages((from, way) -> way.to(stage.c()));
         simulation.sides().split(List.of(stage.c()), 4000, 5000);
