@@ -2,6 +2,7 @@ package io.processhub.internal.message;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
@@ -24,14 +25,22 @@ public final class DeliveryRules {
     public static List<StoredMessage> order(List<StoredMessage> page, int limit) {
         Deque<StoredMessage> prompt = new ArrayDeque<>();
         Deque<StoredMessage> delayed = new ArrayDeque<>();
-        page.forEach((message) -> ((message.dueAt() == 0) ? prompt : delayed).add(message));
+        page.stream()
+            .sorted(Comparator.comparingLong(StoredMessage::dueAt))
+            .forEach((message) -> ((message.dueAt() == 0) ? prompt : delayed).add(message));
         List<StoredMessage> ordered = new ArrayList<>();
         while (ordered.size() < Math.min(limit, page.size())) {
             boolean promptFirst = delayed.isEmpty()
-                    || !prompt.isEmpty() && prompt.getFirst().sentAt() <= delayed.getFirst().dueAt();
+                    || !prompt.isEmpty() && precedes(prompt.getFirst(), delayed.getFirst(), page);
             ordered.add((promptFirst ? prompt : delayed).remove());
         }
         return ordered;
+    }
+
+    /** A named message is due when it is sent, often in the same millisecond as others. */
+    private static boolean precedes(StoredMessage prompt, StoredMessage delayed, List<StoredMessage> page) {
+        return (prompt.sentAt() != delayed.dueAt()) ? prompt.sentAt() < delayed.dueAt()
+                : page.indexOf(prompt) < page.indexOf(delayed);
     }
 
     /** Return the changes that make a message a dead letter and send its compensation. */

@@ -39,8 +39,7 @@ public interface MessageStore {
     boolean discard(StoredMessage message, long now);
 
     /**
-     * Return a receiver's next due messages: up to the limit without a delay, in the
-     * order of sending, and as many delayed ones, in the order of their times. Senders
+     * Return a receiver's next due messages in the order of sending: up to the limit without a delay, and as many delayed ones with the earliest times. Senders
      * that have a message awaiting a retry are left out. Concurrent calls with the same
      * limit share a query.
      */

@@ -392,6 +392,15 @@ abstract class MessageContract {
         to.awaitState(1L, 2L, 3L);
     }
 
+    /** The clock stands still, so all of them are sent in the same millisecond. */
+    @Test
+    void namedAndPlainMessagesKeepTheOrderOfSending() {
+        inTransaction((_) -> LongStream.range(0, 5)
+            .forEach((i) -> this.hub.send((i % 2 == 0) ? deposit(i) : deposit(i).named("n" + i))));
+        await().until(() -> this.receiver.inbox().isEmpty());
+        this.receiver.assertState(0L, 1L, 2L, 3L, 4L);
+    }
+
     @Test
     void deletionRemovesAnEntitysOwnTimers() throws Refused {
         this.receiver.call().plain(script((a) -> a.hub().send(deposit(-1).after(Duration.ofSeconds(5)))));

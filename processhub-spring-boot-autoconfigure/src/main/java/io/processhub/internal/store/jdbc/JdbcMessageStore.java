@@ -6,7 +6,6 @@ import java.sql.Types;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -486,7 +485,6 @@ final class JdbcMessageStore implements MessageStore {
         }
         return bySequence.values()
             .stream()
-            .sorted(Comparator.comparingLong(StoredMessage::dueAt))
             .collect(Collectors.groupingBy((message) -> message.call().receiver()));
     }
 
