@@ -58,6 +58,7 @@ final class Children {
 
         void refuse(Work work) throws RefusedException;
 
+        /** Send the work, of which only the first gets the name. */
         void forward(String receiver, List<Work> works, @Nullable String name);
 
         void setAlarm(Instant time, Work work);
@@ -118,7 +119,7 @@ final class Children {
             Class<? extends Api> api = (this instanceof PlainApi) ? PlainApi.class : TransactionalApi.class;
             for (Work work : works) {
                 HubMessage message = HubMessage.toEntity(api, receiver, (to) -> to.perform(work));
-                this.parts.hub().send((name != null) ? message.named(name) : message);
+                this.parts.hub().send((name != null && work.equals(works.getFirst())) ? message.named(name) : message);
             }
         }
 

@@ -80,8 +80,7 @@ final class Database implements AutoCloseable {
     /** Return the rows of the hub's tables, for the analysis of a failure. */
     List<String> dump() {
         return Stream.of("CHILD", "ENTITY", "MESSAGE")
-            .flatMap((table) -> jdbc()
-                .queryForList("select t::text from " + tablePrefix() + table + " t", String.class)
+            .flatMap((table) -> jdbc().queryForList("select t::text from " + tablePrefix() + table + " t", String.class)
                 .stream()
                 .map((row) -> table + " " + row))
             .toList();

@@ -156,8 +156,10 @@ enum Feature {
 
     MESSAGES_OF_CHILDREN((client, target) -> {
         List<Work> works = List.of(client.work(), client.work());
+        // In the previous release, a message could overtake a named one.
+        String name = (client.random(2) == 0 && !client.plan().has(Event.PREVIOUS_RELEASE)) ? "first" : null;
         client.retry(Client
-            .run((hub) -> target.sibling("sender").call(hub, works.getFirst().id()).forward(target.id(), works, null)));
+            .run((hub) -> target.sibling("sender").call(hub, works.getFirst().id()).forward(target.id(), works, name)));
         client.awaitCommitsInOrder(works, target);
     }),
 

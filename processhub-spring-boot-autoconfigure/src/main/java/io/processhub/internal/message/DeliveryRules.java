@@ -37,7 +37,9 @@ public final class DeliveryRules {
         return ordered;
     }
 
-    /** A named message is due when it is sent, often in the same millisecond as others. */
+    /**
+     * A named message is due when it is sent, often in the same millisecond as others.
+     */
     private static boolean precedes(StoredMessage prompt, StoredMessage delayed, List<StoredMessage> page) {
         return (prompt.sentAt() != delayed.dueAt()) ? prompt.sentAt() < delayed.dueAt()
                 : page.indexOf(prompt) < page.indexOf(delayed);

@@ -39,9 +39,10 @@ public interface MessageStore {
     boolean discard(StoredMessage message, long now);
 
     /**
-     * Return a receiver's next due messages in the order of sending: up to the limit without a delay, and as many delayed ones with the earliest times. Senders
-     * that have a message awaiting a retry are left out. Concurrent calls with the same
-     * limit share a query.
+     * Return a receiver's next due messages in the order of sending: up to the limit
+     * without a delay, and as many delayed ones with the earliest times. Senders that
+     * have a message awaiting a retry are left out. Concurrent calls with the same limit
+     * share a query.
      */
     List<StoredMessage> next(ChildKey receiver, long now, int limit);
 

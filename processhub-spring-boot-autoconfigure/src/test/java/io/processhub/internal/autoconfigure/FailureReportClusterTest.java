@@ -454,10 +454,16 @@ class FailureReportClusterTest {
 
         @Bean
         Object lacking() throws IOException, ClassNotFoundException {
-            URL[] testsOnly = { OwnInstance.class.getProtectionDomain().getCodeSource().getLocation() };
+            URL[] testsOnly = { LacksClass.class.getProtectionDomain().getCodeSource().getLocation() };
             try (URLClassLoader withoutHazelcast = new URLClassLoader(testsOnly, null)) {
-                return withoutHazelcast.loadClass(OwnInstance.class.getName()).getDeclaredMethods();
+                return withoutHazelcast.loadClass(UsesHazelcast.class.getName()).getDeclaredMethods();
             }
+        }
+
+        interface UsesHazelcast {
+
+            HazelcastInstance instance();
+
         }
 
     }

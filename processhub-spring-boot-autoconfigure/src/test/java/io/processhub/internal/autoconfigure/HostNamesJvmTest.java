@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * resolve names from a file that the test changes.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs several loopback addresses")
-@Tag("extended")
+@Tag("long")
 class HostNamesJvmTest {
 
     private static final int CHILDREN = 20;
@@ -59,7 +59,6 @@ class HostNamesJvmTest {
      * Hazelcast decides by the addresses which cluster starts the merge, so both orders
      * are tried.
      */
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "127.0.0.11, 127.0.0.12", "127.0.0.12, 127.0.0.11" })
     void membersMeetIfOnlyOneCanResolveTheOther(String first, String second, @TempDir Path directory) throws Exception {
@@ -74,7 +73,6 @@ class HostNamesJvmTest {
     }
 
     /** As in a scaled Compose service or a headless Kubernetes service. */
-    @Tag("long")
     @Test
     void oneNameCanStandForAllMembers(@TempDir Path directory) throws Exception {
         try (MemberJvms members = new MemberJvms(directory)) {

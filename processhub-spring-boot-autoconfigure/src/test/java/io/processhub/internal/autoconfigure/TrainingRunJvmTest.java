@@ -22,7 +22,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests JVMs that only refresh their context while a live member is running. */
-@Tag("extended")
+@Tag("long")
 class TrainingRunJvmTest {
 
     private static TestJvm.Builder training(TestJvm.Builder jvm) {

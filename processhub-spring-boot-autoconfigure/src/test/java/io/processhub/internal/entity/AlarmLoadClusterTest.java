@@ -122,7 +122,7 @@ class AlarmLoadClusterTest {
         assertThat(this.mail.attempts).hasSize(COUNT);
     }
 
-    @Tag("extended")
+    @Tag("long")
     @Test
     void backlogOfOneTypeDoesNotHideTheAlarmOfAnother() {
         start("jdbc");

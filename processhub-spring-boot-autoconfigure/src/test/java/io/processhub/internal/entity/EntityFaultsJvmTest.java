@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 import io.processhub.support.JvmCluster;
-import io.processhub.support.LongRun;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,12 +23,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Entities on three JVMs and PostgreSQL, checked from outside. The members log to
- * {@code target/entity-faults}. Run the full size with {@code -Dprocesshub.long=1}.
+ * {@code target/entity-faults}.
  */
-@Tag("extended")
+@Tag("long")
 class EntityFaultsJvmTest {
 
-    private static final int WALLETS = LongRun.size(200, 1000);
+    private static final int WALLETS = 1000;
 
     @AutoClose
     private final Bank bank;
@@ -51,7 +50,7 @@ class EntityFaultsJvmTest {
         });
         ledger.awaitProgress("the start");
         eventually().until(() -> this.bank.ask(0, "deactivations") > 0);
-        for (int kill = 0; kill < LongRun.size(0, 5); kill++) {
+        for (int kill = 0; kill < 5; kill++) {
             this.bank.kill(kill % Bank.SIZE);
             ledger.awaitProgress("a kill");
             this.bank.start();
@@ -62,19 +61,17 @@ class EntityFaultsJvmTest {
         ledger.awaitProgress("a partition");
         this.bank.heal();
         ledger.awaitProgress("the healing");
-        this.bank.freeze(1, Duration.ofSeconds(LongRun.size(2, 12)));
+        this.bank.freeze(1, Duration.ofSeconds(12));
         this.bank.awaitConnected();
         ledger.awaitProgress("a freeze");
-        if (LongRun.size(0, 1) > 0) {
-            this.bank.postgres.kill();
-            this.bank.postgres.restart();
-            ledger.awaitProgress("a database restart");
-            this.bank.postgres.kill();
-            this.bank.kill(0, 1, 2);
-            this.bank.postgres.restart();
-            this.bank.start();
-            ledger.awaitProgress("a kill of the database and all members");
-        }
+        this.bank.postgres.kill();
+        this.bank.postgres.restart();
+        ledger.awaitProgress("a database restart");
+        this.bank.postgres.kill();
+        this.bank.kill(0, 1, 2);
+        this.bank.postgres.restart();
+        this.bank.start();
+        ledger.awaitProgress("a kill of the database and all members");
         running.set(false);
         callers.join();
         assertThat(ledger.audit()).isEmpty();
@@ -99,7 +96,7 @@ class EntityFaultsJvmTest {
 
         void awaitProgress(String fault) {
             long begin = System.nanoTime();
-            long target = this.acknowledged.get() + LongRun.size(200, 3000);
+            long target = this.acknowledged.get() + 3000;
             eventually().alias("deposits after " + fault).until(() -> this.acknowledged.get() >= target);
             System.out.printf("%d deposits, %d ms after %s%n", target, (System.nanoTime() - begin) / 1_000_000, fault);
         }

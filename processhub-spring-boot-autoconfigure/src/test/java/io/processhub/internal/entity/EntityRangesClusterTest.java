@@ -145,12 +145,13 @@ class EntityRangesClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void firstCallsSucceedWhileAMemberJoinsAndLeaves() {
         ProcessHubTemplate hub = this.cluster.hub();
         CompletableFuture<Void> deployment = CompletableFuture.runAsync(() -> {
             TestMember third = this.cluster.join();
-            await().until(() -> third.bean(LocalHub.class).activeEntities() > LongRun.size(60, 200));
+            await().until(() -> third.bean(LocalHub.class).activeEntities() > 200);
             this.cluster.leave(third);
         }, (task) -> Thread.ofPlatform().start(task));
         int created = 0;

@@ -134,8 +134,8 @@ class PartitionedStateClusterTest {
             .contains(new StateLostEvent(ChildKey.of(empty.getFirst()), StateLostEvent.Cause.CONFLICT)));
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void quorumReturnsOnlyWithTheStates() {
         this.cluster.properties("processhub.partition-tolerance.strategy=majority-quorum");
         start("ordinary", "memory");
@@ -216,8 +216,8 @@ class PartitionedStateClusterTest {
         await().until(() -> local.stream().allMatch((id) -> store.peek(ChildKey.of(id)) != null));
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void majorityThatLacksBothCopiesGetsTheStatesBack() {
         this.cluster.properties("processhub.partition-tolerance.strategy=majority-quorum").start(2);
         start("ordinary", "memory");
@@ -283,8 +283,8 @@ class PartitionedStateClusterTest {
         assertThat(till(2, remote.getLast()).cents()).isEqualTo(100);
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void childrenThatWereStoppedAndStartedAgainOnOneSideKeepTheirNewState() {
         start("ordinary", "maximum");
         this.cluster.split(member(2));

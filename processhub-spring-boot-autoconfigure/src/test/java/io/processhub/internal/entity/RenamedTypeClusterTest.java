@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
  * Follows the manual's steps for renaming an entity type. {@code SnippetsTest} checks
  * that the manual has this SQL.
  */
-@Tag("extended")
+@Tag("long")
 class RenamedTypeClusterTest {
 
     private static final String FUNCTIONS = """
@@ -72,7 +72,6 @@ class RenamedTypeClusterTest {
 
     private static final String ID = "Zoë/@entity/wallet/42";
 
-    @Tag("long")
     @Test
     void h2() {
         rename(H2Databases.url(), "H2");
@@ -85,7 +84,6 @@ class RenamedTypeClusterTest {
         }
     }
 
-    @Tag("long")
     @Test
     void mySql() {
         try (TestDatabase server = TestDatabase.mySql()) {
@@ -93,7 +91,6 @@ class RenamedTypeClusterTest {
         }
     }
 
-    @Tag("long")
     @Test
     void mariaDb() {
         try (TestDatabase server = TestDatabase.mariaDb()) {

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Freezes one of two members that have the default strategies and no durable store. */
-@Tag("extended")
+@Tag("long")
 class ResumedMemberJvmTest {
 
     private static final int WALLETS = 24;

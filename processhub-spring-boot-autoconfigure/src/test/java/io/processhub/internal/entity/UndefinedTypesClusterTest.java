@@ -68,8 +68,8 @@ class UndefinedTypesClusterTest {
         assertThat(output.getAll()).containsOnlyOnce(WARNING + " [wallet]");
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void typesAreReportedOnlyWhileNoMemberHasThem(CapturedOutput output) {
         ProcessHubTemplate first = this.cluster.startHub(FirstRelease.class);
         first.entity(MoneyApi.class, "a").add(1);

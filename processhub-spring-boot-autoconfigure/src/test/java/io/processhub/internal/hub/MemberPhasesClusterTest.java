@@ -75,6 +75,7 @@ class MemberPhasesClusterTest {
     private record Stage(ProcessHubTemplate member, @Nullable ProcessHubTemplate worker, Runnable next) {
     }
 
+    @Tag("long")
     @TestFactory
     Stream<DynamicTest> theManualDescribesEachPhase() throws IOException {
         String page = Files.readString(Path.of("../docs/production/failures.md"));

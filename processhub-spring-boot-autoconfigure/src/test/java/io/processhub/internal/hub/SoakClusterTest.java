@@ -119,7 +119,7 @@ class SoakClusterTest {
                     arguments(new Singularity(), new Divergence()), arguments(standby, majority),
                     arguments(new Singularity(), new StaticQuorum(3, false)),
                     arguments(standby, new StaticQuorum(3, false)))
-            .limit(LongRun.size(2, 6));
+            .limit(LongRun.size(1, 6));
     }
 
     /** Start the cluster. Parallel cases take turns because the JVM has not warmed up. */

@@ -226,8 +226,8 @@ class RunningWorkClusterTest {
         assertThat(begun).containsExactly("call", "message");
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void theInterruptOfAShutdownCountsNoAttempt() {
         String[] properties = { "processhub.shutdown-timeout=2s", "processhub.messages.max-attempts=1" };
         ProcessHubTemplate leaving = this.cluster.startHub(Jobs.class, properties);

@@ -114,8 +114,8 @@ class MessageLimitsClusterTest {
         assertThat(this.partner.accepted).hasSize(MESSAGES).doesNotHaveDuplicates();
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void oneMemberWithAllReceiversUsesTheWholeLimitAndAnotherContinuesAfterItsCrash() {
         ProcessHubTemplate busy = this.cluster.startHub(Billing.class, LIMITS);
         List<ProcessHubTemplate> idle = List.of(this.cluster.startHub(Billing.class, LIMITS),

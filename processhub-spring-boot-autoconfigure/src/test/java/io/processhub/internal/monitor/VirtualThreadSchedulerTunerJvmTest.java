@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Runs each scenario in a separate JVM, where no other activity can wake the scheduler.
  */
-@Tag("extended")
+@Tag("long")
 class VirtualThreadSchedulerTunerJvmTest {
 
     @Test

@@ -141,6 +141,7 @@ class EntityLifeClusterTest {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "leaves, database", "is killed, divergence" })
     void workContinuesWhenItsTypeReturnsToTheCluster(String end, String strategy) {

@@ -72,7 +72,8 @@ class DurableChildrenClusterTest {
     private void assertChildrenSurvive(String url, String initialize, String strategy) {
         String[] properties = { "test.database=" + url, "processhub.durability.store=jdbc",
                 "processhub.durability.initialize-schema=" + initialize, "processhub.durability.cluster-settle=2s",
-                "processhub.durability.recovery-rate=200", "processhub.partition-tolerance.strategy=" + strategy };
+                "processhub.lease-duration=1s", "processhub.durability.recovery-rate=200",
+                "processhub.partition-tolerance.strategy=" + strategy };
         ProcessHubTemplate hub = startAll(properties);
         await().until(() -> TrackedChild.running(this.scope) == 2);
         hub.startAll(children(CHILDREN)).join().orThrow();
@@ -141,7 +142,7 @@ class DurableChildrenClusterTest {
      * Wait until the registry is fully loaded, so that stopping the database does not
      * abort a transaction in flight.
      */
-    private static void awaitRegistryLoaded(HazelcastInstance member) {
+    static void awaitRegistryLoaded(HazelcastInstance member) {
         await().until(
                 () -> member.getMap("processhub.default.registry").getLocalMapStats().getOwnedEntryCount() == BUCKETS);
     }

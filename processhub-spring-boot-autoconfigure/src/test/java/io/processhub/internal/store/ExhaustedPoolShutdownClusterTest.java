@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.ChildSpec;
 import io.processhub.PlainApplication;
@@ -43,10 +44,13 @@ class ExhaustedPoolShutdownClusterTest {
     @AutoClose
     private final TestApplications applications = new TestApplications();
 
+    @Tag("long")
     @Test
     void shutdownWaitsOnceAndLogsNumberOfUnwrittenStates(CapturedOutput output) throws Exception {
         ConfigurableApplicationContext application = start();
         startFive(application);
+        // The drain would first wait for an unfinished load.
+        DurableChildrenClusterTest.awaitRegistryLoaded(application.getBean(HazelcastInstance.class));
         List<Connection> taken = exhaustPool(application);
         CompletableFuture.runAsync(application::close).get(25, TimeUnit.SECONDS);
         assertThat(output).containsOnlyOnce("Failed to write the latest states of 5 children");

@@ -31,8 +31,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.ReadinessState;
@@ -89,9 +87,18 @@ class FormerPrimaryClusterTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({ "2, 1", "3, 2" })
-    void membersThatAreCutOffWithAPostgresPrimaryStop(int members, int isolated) throws IOException {
+    @Test
+    void membersThatAreCutOffWithAPostgresPrimaryStop() throws IOException {
+        cutOffWithPostgres(2, 1);
+    }
+
+    @Tag("long")
+    @Test
+    void aMajorityThatIsCutOffWithAPostgresPrimaryStops() throws IOException {
+        cutOffWithPostgres(3, 2);
+    }
+
+    private void cutOffWithPostgres(int members, int isolated) throws IOException {
         PostgresServer primary = use(PostgresServer.startOrSkip());
         PostgresServer standby = use(primary.startReplica(true));
         this.kit.properties(SHORT_SILENCE);
@@ -176,6 +183,7 @@ class FormerPrimaryClusterTest {
      * The leaving member cannot hand over a child whose transaction waits for the
      * database.
      */
+    @Tag("long")
     @Test
     void aMemberThatStopsWhileTheDatabaseIsAwayDelaysNoOtherChildren() throws Exception {
         TestDatabase primary = use(TestDatabase.postgres());

@@ -139,8 +139,8 @@ class H2TransactionsClusterTest extends DatabaseContracts {
         assertThat(account.call().amounts()).hasSize(200);
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void transactionalCallFailsEarlyWhenEvenTheReserveIsExhausted() throws Exception {
         Handle account = this.cluster.create("parallel");
         account.call().plain(script((a) -> {
@@ -160,8 +160,8 @@ class H2TransactionsClusterTest extends DatabaseContracts {
         }));
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void tenThousandWatchersUseBoundedMemoryAndReleaseIt() throws Exception {
         Handle account = this.cluster.create("durable");
         AtomicLong written = new AtomicLong();

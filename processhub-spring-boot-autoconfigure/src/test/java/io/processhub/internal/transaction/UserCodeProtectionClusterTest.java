@@ -27,8 +27,7 @@ import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -61,10 +60,19 @@ class UserCodeProtectionClusterTest {
 
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(3);
 
-    @ParameterizedTest
-    @ValueSource(strings = { "PostgreSQL", "MariaDB" })
-    void aLockOutlastsASlowPartnerButNotItsMember(String product) throws Exception {
-        try (TestDatabase server = product.equals("MariaDB") ? TestDatabase.mariaDb() : TestDatabase.postgres()) {
+    @Test
+    void aLockOutlastsASlowPartnerButNotItsMember() throws Exception {
+        checkLocks(TestDatabase.postgres());
+    }
+
+    @Tag("long")
+    @Test
+    void soDoesALockOnMariaDb() throws Exception {
+        checkLocks(TestDatabase.mariaDb());
+    }
+
+    private void checkLocks(TestDatabase server) throws Exception {
+        try (server) {
             JdbcTemplate jdbc = server.jdbc();
             jdbc.execute("create table work (kind varchar(20) primary key, done int)");
             KINDS.forEach((kind) -> jdbc.update("insert into work values (?, 0)", kind));

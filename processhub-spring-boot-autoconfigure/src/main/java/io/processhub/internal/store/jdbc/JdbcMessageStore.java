@@ -483,9 +483,7 @@ final class JdbcMessageStore implements MessageStore {
             query(session, sql, (row) -> Map.entry(row.getLong("seq"), read(row)))
                 .forEach((row) -> bySequence.put(row.getKey(), row.getValue()));
         }
-        return bySequence.values()
-            .stream()
-            .collect(Collectors.groupingBy((message) -> message.call().receiver()));
+        return bySequence.values().stream().collect(Collectors.groupingBy((message) -> message.call().receiver()));
     }
 
     /**

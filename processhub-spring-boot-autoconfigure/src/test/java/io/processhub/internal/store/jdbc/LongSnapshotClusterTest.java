@@ -49,6 +49,7 @@ class LongSnapshotClusterTest {
 
     private static final AtomicInteger sent = new AtomicInteger();
 
+    @Tag("long")
     @Test
     void deliveredRowsCostNothingAndLateCommitsKeepTheirOrder() throws SQLException {
         try (TestDatabase server = TestDatabase.postgres();

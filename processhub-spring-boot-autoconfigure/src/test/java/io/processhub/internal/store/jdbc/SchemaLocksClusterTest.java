@@ -41,6 +41,7 @@ class SchemaLocksClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void mariaDb() throws Exception {
         try (TestDatabase server = TestDatabase.mariaDb()) {
