@@ -113,7 +113,7 @@ class SoakClusterTest {
         Replication standby = new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
                 Replication.Signal.NONE);
         MajorityQuorum majority = new MajorityQuorum(MOST, true);
-        // Only the long run includes the last four cases.
+        // Only the long run goes beyond the first case.
         return Stream
             .of(arguments(new Singularity(), majority), arguments(standby, new Divergence()),
                     arguments(new Singularity(), new Divergence()), arguments(standby, majority),
