@@ -58,7 +58,7 @@ class DashboardJvmTest {
     @BeforeAll
     void start() throws Exception {
         this.browser = Chromium.start();
-        FixedPlacement.useFor(getClass().getName());
+        FixedPlacement.useSeed(1);
         List<String> cluster = List
             .of(new TestCluster().properties("processhub.cluster.join.mode=auto", "processhub.hub-id=shop",
                     "shop.reports=true", Shop.WRITABLE, "management.endpoint.processhub.show-values=always"));
