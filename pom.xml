@@ -289,7 +289,7 @@
         <executions>
           <execution>
             <id>count-forks</id>
-            <phase>process-test-classes</phase>
+            <phase>process-classes</phase>
             <goals>
               <goal>cpu-count</goal>
             </goals>
@@ -299,7 +299,7 @@
           </execution>
           <execution>
             <id>at-most-six-forks</id>
-            <phase>process-test-classes</phase>
+            <phase>process-classes</phase>
             <goals>
               <goal>regex-property</goal>
             </goals>

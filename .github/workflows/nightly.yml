@@ -15,5 +15,5 @@ jobs:
       script: long
       parts: >-
         ["simulation", "generated", "cluster", "data", "postgres-18", "applications", "slow-members", "faults", "faults-variants",
-        "soak", "benchmarks"]
+        "boot-4.1", "soak", "benchmarks"]
       timeout: 90
