@@ -359,9 +359,9 @@ public interface HubChildOperations {
      * Find a child by its ID.
      * <p>
      * After a start has failed with {@link ChildError.TimedOut} or
-     * {@link ChildError.NoQuorum}, this method gives the final outcome 10 seconds later,
-     * on the member that requested the start. If the child is absent then but starts
-     * later, the hub stops it.
+     * {@link ChildError.NoQuorum}, the child can still appear later, such as when a
+     * partition or a database outage ends. To prevent that, stop it through the member
+     * that requested the start.
      * @param id the child ID
      * @return the child's record, or empty if there is no such child
      */

@@ -39,7 +39,8 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
 
         /**
          * The started children are stopped, and starts that received no response do not
-         * take effect later. No child of the request remains.
+         * take effect later: while this member runs, it stops such a child if it appears
+         * within ten minutes.
          */
         ROLLBACK
 

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiFunction;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.ChildSpec;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.LocalMember;
@@ -35,8 +37,11 @@ final class LateStarts {
 
     private final Duration retention;
 
-    /** Whether each start has been canceled, by child and request. */
-    private final Map<ChildKey, Map<Long, Boolean>> starts = new HashMap<>();
+    /**
+     * For each child and failed request, the request that wants the child: the same one,
+     * none after a cancellation, or a later one that has revoked the cancellation.
+     */
+    private final Map<ChildKey, Map<Long, OptionalLong>> starts = new HashMap<>();
 
     LateStarts(LocalMember member, RegistryView view, MapCalls calls, Duration retention) {
         this.member = member;
@@ -53,7 +58,8 @@ final class LateStarts {
     /** Track children whose start was reported as failed but may have begun. */
     void add(long call, Collection<ChildKey> keys) {
         if (!keys.isEmpty()) {
-            keys.forEach((key) -> this.starts.computeIfAbsent(key, (_) -> new HashMap<>(1)).put(call, false));
+            keys.forEach((key) -> this.starts.computeIfAbsent(key, (_) -> new HashMap<>(1))
+                .put(call, OptionalLong.of(call)));
             // Stop tracking after the time for which the registry keeps the records of
             // stopped children.
             this.member.later(this.retention, () -> untrack(call, keys));
@@ -69,11 +75,15 @@ final class LateStarts {
 
     /**
      * Cancel a request: stop its tracked children, whether they have already appeared or
-     * appear later.
+     * appear later. Also restore the cancellations that it has revoked.
      */
-    void cancel(CoordinatorInput.RollBackStart request) {
+    void cancel(CoordinatorInput.RollBackStart rollback) {
+        OptionalLong request = OptionalLong.of(rollback.request());
         this.starts.forEach((key, byCall) -> {
-            if (byCall.replace(request.request(), true) != null) {
+            byCall.replaceAll((call,
+                    wanted) -> (wanted.equals(request) && (call == rollback.request() || !hasAppeared(key, call)))
+                            ? OptionalLong.empty() : wanted);
+            if (byCall.containsKey(rollback.request())) {
                 this.member.work().soon(key);
             }
         });
@@ -81,26 +91,28 @@ final class LateStarts {
 
     /** Cancel the starts that have not appeared yet, and that the stop would miss. */
     void cancel(CoordinatorInput.Stop stop) {
-        for (ChildKey key : stop.keys()) {
-            ChildRecord row = this.view.get(key);
-            Map<Long, Boolean> byCall = this.starts.get(key);
-            if (byCall != null) {
-                byCall.replaceAll((call, canceled) -> canceled || row == null || row.startId() != call);
-            }
-        }
+        stop.keys()
+            .forEach((key) -> update(key, (call, wanted) -> hasAppeared(key, call) ? wanted : OptionalLong.empty()));
     }
 
     /**
-     * Withdraw the cancellations for children that the application is starting again. The
+     * Revoke the cancellations for children that the application is starting again. The
      * caller wants them to run, so it does not matter which request starts them.
      */
     void resume(CoordinatorInput.Start start) {
-        for (ChildSpec spec : start.specs()) {
-            Map<Long, Boolean> byCall = this.starts.get(spec.key());
-            if (byCall != null) {
-                byCall.replaceAll((_, _) -> false);
-            }
+        if (!this.starts.isEmpty()) {
+            start.specs()
+                .forEach((spec) -> update(spec.key(), (_, wanted) -> OptionalLong.of(wanted.orElse(start.request()))));
         }
+    }
+
+    private void update(ChildKey key, BiFunction<Long, OptionalLong, OptionalLong> change) {
+        Optional.ofNullable(this.starts.get(key)).ifPresent((byCall) -> byCall.replaceAll(change));
+    }
+
+    private boolean hasAppeared(ChildKey key, long call) {
+        ChildRecord row = this.view.get(key);
+        return row != null && row.startId() == call;
     }
 
     /**
@@ -109,7 +121,7 @@ final class LateStarts {
      */
     boolean reconcile(ChildKey key, @Nullable ChildRecord row) {
         if (row == null || row.isRemoved()
-                || !this.starts.getOrDefault(key, Map.of()).getOrDefault(row.startId(), false)) {
+                || !OptionalLong.empty().equals(this.starts.getOrDefault(key, Map.of()).get(row.startId()))) {
             return false;
         }
         this.calls.add(new RegistryCommand.Withdraw(key, row.startId(), this.member.nowAsRemoval(), Ending.BY_HUB));

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -64,6 +65,9 @@ final class PendingStart {
     private final Map<ChildKey, List<Member>> owners = new HashMap<>();
 
     private final Map<ChildKey, List<Claim>> started = new HashMap<>();
+
+    /** The children whose request has been sent to more than one member. */
+    private final Set<ChildKey> resent = new HashSet<>();
 
     private final List<ChildError> errors;
 
@@ -156,7 +160,9 @@ final class PendingStart {
 
     /** Set the owners of a child. The first owner receives the request. */
     void setOwners(ChildKey key, List<Member> owners) {
-        this.owners.put(key, owners);
+        if (this.owners.put(key, owners) != null) {
+            this.resent.add(key);
+        }
     }
 
     /**
@@ -200,7 +206,9 @@ final class PendingStart {
         if (awaited(error.key()) != null) {
             this.open.remove(error.key());
             this.inFlight.remove(error.key());
-            this.errors.add(error);
+            // An earlier recipient may have stored the child.
+            boolean inDoubt = error instanceof ChildError.NotStored && this.resent.contains(error.key());
+            this.errors.add(inDoubt ? new ChildError.TimedOut(error.key(), "a member that has left") : error);
         }
     }
 

@@ -218,10 +218,15 @@ final class Requests {
         boolean doubtful = result.errors()
             .stream()
             .anyMatch((error) -> error instanceof ChildError.TimedOut || error instanceof ChildError.NoQuorum);
-        if (doubtful) {
+        if (!result.isOk()) {
             this.loop.accept(new CoordinatorInput.RollBackStart(call));
         }
         Set<ChildKey> keys = new LinkedHashSet<>(result.started().keySet());
+        // Another caller may have stopped a child and started it again.
+        result.started()
+            .forEach((key, claims) -> this.view.find(key)
+                .filter((row) -> row.startId() != call && row.epoch() > claims.getFirst().epoch())
+                .ifPresent((_) -> keys.remove(key)));
         result.errors().stream().map(ChildError::key).filter((key) -> isOf(key, call)).forEach(keys::add);
         if (result.isOk() || keys.isEmpty()) {
             return CompletableFuture.completedFuture(doubtful ? rolledBack(result, List.of()) : result);

@@ -37,12 +37,9 @@ public final class DeliveryRules {
         return ordered;
     }
 
-    /**
-     * A named message is due when it is sent, often in the same millisecond as others.
-     */
+    /** Rows are not in the order of their times, because transactions take time. */
     private static boolean precedes(StoredMessage prompt, StoredMessage delayed, List<StoredMessage> page) {
-        return (prompt.sentAt() != delayed.dueAt()) ? prompt.sentAt() < delayed.dueAt()
-                : page.indexOf(prompt) < page.indexOf(delayed);
+        return prompt.sentAt() <= delayed.dueAt() || page.indexOf(prompt) < page.indexOf(delayed);
     }
 
     /** Return the changes that make a message a dead letter and send its compensation. */

@@ -56,9 +56,7 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         HubMessage compensation = message.compensation();
         String name = message.name();
         String id = UUID.randomUUID().toString();
-        // A named message is ordered by its time, because it may inherit the position of
-        // the row that it replaces.
-        long dueAt = due.isAfter(now) ? due.toEpochMilli() : (name != null) ? now.toEpochMilli() : 0;
+        long dueAt = due.isAfter(now) ? due.toEpochMilli() : 0;
         return new StoredMessage((name != null) ? this.slots.apply(ChildKey.of(call.receiver()), name) : id, id, sender,
                 call,
                 (compensation != null) ? ValueJson.PLAIN.write(record(compensation.target()), Invocation.class) : null,

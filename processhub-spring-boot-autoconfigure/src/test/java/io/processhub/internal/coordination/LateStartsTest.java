@@ -1,7 +1,9 @@
 package io.processhub.internal.coordination;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 
 import io.processhub.ChildError;
 import io.processhub.ChildSpec;
@@ -91,6 +93,38 @@ class LateStartsTest {
         late.forEach(this.one::receive);
         this.one.completeMapCalls();
         assertStays();
+    }
+
+    @Test
+    void secondRolledBackStartDoesNotReviveTheFirst() {
+        this.one.receive(new CoordinatorInput.RollBackStart(1));
+        List<Message.StartChildren> first = this.one.sent(CoordinatorHarness.A, Message.StartChildren.class);
+        this.one.takeAll();
+        start(2);
+        this.one.tickAfter(TIMEOUT);
+        this.one.receive(new CoordinatorInput.RollBackStart(2));
+        this.one.takeAll();
+        first.forEach(this.one::receive);
+        this.one.completeMapCalls();
+        assertIsTakenBack();
+    }
+
+    /** The first owner may have stored the child before it died. */
+    @Test
+    void resentStartThatIsRejectedStaysInDoubt() {
+        CoordinatorHarness two = CoordinatorHarness.withB();
+        ChildSpec spec = CoordinatorHarness
+            .ownedBy(CoordinatorHarness.B, 20, CoordinatorHarness.A, CoordinatorHarness.B)
+            .getFirst();
+        two.receive(new CoordinatorInput.Start(1, List.of(spec), List.of(), true, TIMEOUT));
+        two.nodes(CoordinatorHarness.A);
+        two.deliverOwn();
+        two.take(Effect.CallMap.class)
+            .forEach((call) -> two.receive(new CoordinatorInput.MapRejected(call.call(),
+                    Collections.nCopies(call.commands().size(), null), Map.of(spec.key(), "down"))));
+        two.deliverOwn();
+        assertThat(two.take(Effect.CompleteStart.class)).singleElement()
+            .satisfies((done) -> assertThat(done.result().errors()).hasOnlyElementsOfType(ChildError.TimedOut.class));
     }
 
     @Test

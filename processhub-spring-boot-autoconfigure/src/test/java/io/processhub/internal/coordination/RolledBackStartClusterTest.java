@@ -2,8 +2,8 @@ package io.processhub.internal.coordination;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -14,6 +14,7 @@ import io.processhub.StartResult;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
 import io.processhub.support.ChaosHubs;
+import io.processhub.support.TestHubs;
 import io.processhub.support.TestHubs.TestMember;
 import org.junit.jupiter.api.Test;
 
@@ -32,10 +33,14 @@ class RolledBackStartClusterTest {
             TestMember busy = hubs.join();
             await().until(() -> caller.hub.members().size() == 2);
             CompletableFuture<Void> over = busy.pause.begin();
-            StartResult result = caller.template
-                .startAll(IntStream.range(0, CHILDREN).mapToObj((i) -> ChildSpec.of("c" + i, "counter", null)).toList(),
-                        StartOptions.defaults().timeout(Duration.ofSeconds(1)).onFailure(OnFailure.ROLLBACK))
-                .join();
+            CompletableFuture<StartResult> batch = caller.template.startAll(TestHubs.specs("c", "counter", CHILDREN),
+                    StartOptions.defaults().timeout(Duration.ofSeconds(3)).onFailure(OnFailure.ROLLBACK));
+            ChildKey restarted = await()
+                .until(() -> caller.workers.running().keySet().stream().findFirst(), Optional::isPresent)
+                .orElseThrow();
+            caller.template.stop(restarted.value()).join();
+            caller.template.start(ChildSpec.of(restarted.value(), "counter", null)).join().orThrow();
+            StartResult result = batch.join();
             assertThat(result.rolledBack()).isTrue();
             List<ChildKey> late = result.errors().stream().map((error) -> error.key()).toList();
             assertThat(late).as("children of the busy member").isNotEmpty();
@@ -43,7 +48,10 @@ class RolledBackStartClusterTest {
             await().untilAsserted(() -> assertThat(late).allSatisfy(
                     (key) -> assertThat(caller.hub.registry().row(key)).as("%s was started, and stopped again", key)
                         .matches((row) -> row != null && row.isRemoved() && row.claims().isEmpty())));
-            assertThat(caller.template.children()).extracting(ChildRecord::key).isEmpty();
+            assertThat(caller.template.children()).extracting(ChildRecord::key)
+                .as("started by another request")
+                .containsExactly(restarted);
+            caller.template.stop(restarted.value()).join().orThrow();
             await().until(() -> hubs.members().stream().allMatch((member) -> member.workers.running().isEmpty()));
         }
     }

@@ -401,6 +401,24 @@ abstract class MessageContract {
         this.receiver.assertState(0L, 1L, 2L, 3L, 4L);
     }
 
+    /** A sender with a later time commits first. */
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void namedOrDelayedMessageStaysBehindItsSendersPlainOne(boolean delayed) {
+        Handle paused = this.cluster.create("ordinary");
+        this.hub.pause(paused.id()).join();
+        long now = this.cluster.clock().millis();
+        database()
+            .commitMessages(List.of(new MessageChange.Send(unannounced(paused, now + 5, script((a) -> a.add(1))))));
+        this.hub.send(paused.message((a) -> a.add(2)));
+        HubMessage last = paused.message((a) -> a.add(3));
+        this.hub.send(delayed ? last.after(Duration.ofMillis(1)) : last.named("n"));
+        this.cluster.clock().advance(Duration.ofMillis(5));
+        this.hub.resume(paused.id()).join();
+        drain(paused);
+        paused.assertState(1L, 2L, 3L);
+    }
+
     @Test
     void deletionRemovesAnEntitysOwnTimers() throws Refused {
         this.receiver.call().plain(script((a) -> a.hub().send(deposit(-1).after(Duration.ofSeconds(5)))));
