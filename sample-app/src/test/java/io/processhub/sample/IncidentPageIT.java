@@ -18,7 +18,7 @@ import static org.awaitility.Awaitility.await;
  * Watches an incident in a browser while the member that holds it, and serves the
  * database, is killed.
  */
-@Tag("extended")
+@Tag("long")
 class IncidentPageIT {
 
     private static final String TEXT = ".incident span";

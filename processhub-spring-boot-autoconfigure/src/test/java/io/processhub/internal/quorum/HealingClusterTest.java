@@ -93,7 +93,8 @@ class HealingClusterTest {
         if (!after.member().equals(back.id())) {
             assertThat(after).as("claim of %s", key)
                 .returns(before.member(), Claim::member)
-                .returns(before.epoch(), Claim::epoch);
+                .returns(before.epoch(), Claim::epoch)
+                .returns(before.incarnation(), Claim::incarnation);
         }
         else {
             assertThat(after.epoch()).as("epoch of %s", key).isGreaterThan(before.epoch());
