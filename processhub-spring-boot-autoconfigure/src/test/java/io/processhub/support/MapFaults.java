@@ -49,7 +49,9 @@ public final class MapFaults {
             }
         }
         for (CompletionStage<?> one : made) {
-            one.exceptionally((failure) -> null).toCompletableFuture().get(30, TimeUnit.SECONDS);
+            one.exceptionally((failure) -> null)
+                .toCompletableFuture()
+                .get(TestApplications.LONG.toSeconds(), TimeUnit.SECONDS);
         }
         crash.join();
     }

@@ -123,6 +123,7 @@ class IsolationByDefaultJvmTest {
         await().untilAsserted(() -> assertThat(List.of(one.members().size(), other.members().size())).containsOnly(2));
     }
 
+    @Tag("long")
     @Test
     void applicationClusterSizeRequirementsAreIgnored() {
         ProcessHubTemplate hub = hub(WithLargeClusterSettings.class);

@@ -138,7 +138,7 @@ class AlarmLoadClusterTest {
         }
     }
 
-    @Tag("extended")
+    @Tag("long")
     @ParameterizedTest
     @CsvSource({ "jdbc, onAlarm", "none, onAlarm", "jdbc, onActivate" })
     void failingAlarmsBackOffWhilePassivated(String store, String failing, CapturedOutput output) {

@@ -253,8 +253,8 @@ class PartitionedStateClusterTest {
         awaitBalances(100);
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void callerThatLosesItsQuorumNeverReportsAStoredCallAsNotExecuted() {
         this.cluster.properties("processhub.partition-tolerance.strategy=majority-quorum");
         start("ordinary");
@@ -300,8 +300,8 @@ class PartitionedStateClusterTest {
         awaitBalances(7);
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void childrenThatWereStoppedOnOneSideStayStopped() {
         start("ordinary");
         this.cluster.split(member(2));

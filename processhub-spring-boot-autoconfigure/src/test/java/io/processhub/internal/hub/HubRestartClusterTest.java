@@ -179,6 +179,7 @@ class HubRestartClusterTest {
         assertThat(tally.value()).isEqualTo(1);
     }
 
+    @Tag("extended")
     @Test
     void hubCannotRestartUntilStuckChildHasEnded() throws Exception {
         CompletableFuture<Void> mayEnd = new CompletableFuture<>();

@@ -267,6 +267,7 @@ class MemberPhasesClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void aWorkerStartsAlthoughTheOnlyOtherWorkerDiesWhileItJoins() {
         try (TestApplications cluster = TestApplications.withPreset(H2Databases.url(),

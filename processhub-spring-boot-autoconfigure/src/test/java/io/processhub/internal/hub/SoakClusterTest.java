@@ -49,7 +49,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
  * and stopped. {@code .ci/soak} runs each case for an hour. Use {@code
  * -Dprocesshub.seed=42} to select the sequence of events.
  */
-@Tag("extended")
+@Tag("long")
 class SoakClusterTest {
 
     private static final Logger log = LoggerFactory.getLogger(SoakClusterTest.class);
@@ -113,13 +113,10 @@ class SoakClusterTest {
         Replication standby = new Replication(new Replication.Factor(2), Replication.Model.ACTIVE_PASSIVE,
                 Replication.Signal.NONE);
         MajorityQuorum majority = new MajorityQuorum(MOST, true);
-        // Only the long run goes beyond the first case.
-        return Stream
-            .of(arguments(new Singularity(), majority), arguments(standby, new Divergence()),
-                    arguments(new Singularity(), new Divergence()), arguments(standby, majority),
-                    arguments(new Singularity(), new StaticQuorum(3, false)),
-                    arguments(standby, new StaticQuorum(3, false)))
-            .limit(LongRun.size(1, 6));
+        return Stream.of(arguments(new Singularity(), majority), arguments(standby, new Divergence()),
+                arguments(new Singularity(), new Divergence()), arguments(standby, majority),
+                arguments(new Singularity(), new StaticQuorum(3, false)),
+                arguments(standby, new StaticQuorum(3, false)));
     }
 
     /** Start the cluster. Parallel cases take turns because the JVM has not warmed up. */

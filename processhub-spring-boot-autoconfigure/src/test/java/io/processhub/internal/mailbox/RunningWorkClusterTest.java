@@ -106,8 +106,8 @@ class RunningWorkClusterTest {
         return hub.find(id).flatMap(ChildRecord::active).map(Claim::member).orElse(new MemberId("none"));
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void aRollingDeploymentRepeatsAndCutsNothing() {
         List<ProcessHubTemplate> members = new ArrayList<>(
                 List.of(this.cluster.startHub(Scheduling.class), this.cluster.startHub(Scheduling.class)));

@@ -19,6 +19,7 @@ import static org.awaitility.Awaitility.await;
 @Tag("extended")
 class RangeStarterClusterTest {
 
+    @Tag("long")
     @Test
     void allRangesOfATypeWithManyIdsRunEvenAfterACordon() {
         try (ClusterTestKit cluster = TestApplications.kit(Notes.class)

@@ -56,6 +56,7 @@ class DurableChildrenClusterTest {
     @AutoClose
     private final TestApplications applications = new TestApplications();
 
+    @Tag("long")
     @Test
     void childrenOutliveAllMembersInH2() {
         assertChildrenSurvive("jdbc:h2:mem:" + this.scope + ";DB_CLOSE_DELAY=-1", "embedded", "majority-quorum");

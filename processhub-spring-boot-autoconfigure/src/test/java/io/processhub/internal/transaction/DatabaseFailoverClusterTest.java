@@ -79,6 +79,7 @@ class DatabaseFailoverClusterTest {
 
     private static final String CLOSING = "Closing its connection";
 
+    @Tag("long")
     @Test
     void failoverToALaggingReplicaLosesWholeCommits() throws Throwable {
         try (PostgresServer primary = PostgresServer.startOrSkip();
@@ -150,6 +151,7 @@ class DatabaseFailoverClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void transactionsEndWhenTheirHostVanishesButNotWhileTheyWaitForAPartner(CapturedOutput output) throws Throwable {
         try (PostgresServer primary = PostgresServer.startOrSkip();

@@ -159,6 +159,7 @@ class DatabaseIdentityClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
     void mariaDbIsTheSameBehindAProxyButNotAsACopy() throws Exception {
         try (MariaDbServer server = MariaDbServer.startOrSkip();

@@ -98,8 +98,8 @@ class DurablePartitionClusterTest {
         }
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void memberThatIsCutOffAndReturnsReportsNoLoss() throws Refused {
         try (AccountCluster cluster = new AccountCluster(H2Databases.url(),
                 "processhub.partition-tolerance.strategy=database")) {

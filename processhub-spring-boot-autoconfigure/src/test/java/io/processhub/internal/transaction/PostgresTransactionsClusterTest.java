@@ -95,6 +95,7 @@ class PostgresTransactionsClusterTest extends DatabaseContracts {
         account.awaitState(1L, 2L);
     }
 
+    @Tag("long")
     @Test
     void keyedCallIsRetriedWhileItsRowIsLocked() throws Exception {
         AccountCluster.Handle account = this.cluster.create("durable");

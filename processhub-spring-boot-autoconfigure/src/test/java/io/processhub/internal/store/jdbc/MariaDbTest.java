@@ -65,6 +65,7 @@ class MariaDbTest {
 
     }
 
+    @Tag("long")
     @Nested
     class RegistryWithMySqlDriver extends JdbcRegistryContract {
 
@@ -75,6 +76,7 @@ class MariaDbTest {
 
     }
 
+    @Tag("long")
     @Nested
     class StatesWithMySqlDriver extends JdbcStatesContract {
 
@@ -85,6 +87,7 @@ class MariaDbTest {
 
     }
 
+    @Tag("long")
     @Nested
     class ArbiterWithMySqlDriver extends ArbiterContract {
 
@@ -161,6 +164,7 @@ class MariaDbTest {
 
     }
 
+    @Tag("long")
     @Nested
     class Discovery extends DiscoveryContract {
 

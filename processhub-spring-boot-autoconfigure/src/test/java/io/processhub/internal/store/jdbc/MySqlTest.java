@@ -69,6 +69,7 @@ class MySqlTest {
 
     }
 
+    @Tag("long")
     @Nested
     class RegistryWithAffectedRowsAndRewrittenBatches extends JdbcRegistryContract {
 
@@ -79,6 +80,7 @@ class MySqlTest {
 
     }
 
+    @Tag("long")
     @Nested
     class StatesWithAffectedRowsAndRewrittenBatches extends JdbcStatesContract {
 
@@ -89,6 +91,7 @@ class MySqlTest {
 
     }
 
+    @Tag("long")
     @Nested
     class ArbiterWithAffectedRowsAndRewrittenBatches extends ArbiterContract {
 

@@ -39,6 +39,7 @@ class PrimaryServerTest {
 
     private final PrimaryServer primary = new PrimaryServer();
 
+    @Tag("long")
     @Test
     void connectionsFollowTheNameAwayFromAPrimaryThatDoesNotKnowOfItsSuccessor() throws IOException {
         try (PostgresServer former = PostgresServer.startOrSkip();
