@@ -14,6 +14,6 @@ jobs:
     with:
       script: long
       parts: >-
-        ["simulation", "generated", "cluster", "data", "postgres-18", "applications", "slow-members", "faults", "faults-variants",
-        "boot-4.1", "soak", "benchmarks"]
+        ["simulation", "generated", "cluster", "data", "load", "postgres-18", "applications", "slow-members",
+        "faults", "faults-variants", "boot-4.1", "soak", "benchmarks"]
       timeout: 90

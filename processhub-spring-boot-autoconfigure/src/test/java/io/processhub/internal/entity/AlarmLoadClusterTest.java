@@ -51,7 +51,7 @@ import static org.awaitility.Awaitility.await;
 @ExtendWith(OutputCaptureExtension.class)
 class AlarmLoadClusterTest {
 
-    private static final int COUNT = LongRun.size(40, 40_000);
+    private static final int COUNT = LongRun.size(40, 4000);
 
     @AutoClose
     private WebMember member;

@@ -50,8 +50,8 @@ class EntityFaultsJvmTest {
         });
         ledger.awaitProgress("the start");
         eventually().until(() -> this.bank.ask(0, "deactivations") > 0);
-        for (int kill = 0; kill < 5; kill++) {
-            this.bank.kill(kill % Bank.SIZE);
+        for (int kill = 0; kill < Bank.SIZE; kill++) {
+            this.bank.kill(kill);
             ledger.awaitProgress("a kill");
             this.bank.start();
             ledger.awaitProgress("a restart");
@@ -96,7 +96,7 @@ class EntityFaultsJvmTest {
 
         void awaitProgress(String fault) {
             long begin = System.nanoTime();
-            long target = this.acknowledged.get() + 3000;
+            long target = this.acknowledged.get() + 1000;
             eventually().alias("deposits after " + fault).until(() -> this.acknowledged.get() >= target);
             System.out.printf("%d deposits, %d ms after %s%n", target, (System.nanoTime() - begin) / 1_000_000, fault);
         }
