@@ -410,7 +410,9 @@ class DatabaseFailoverClusterTest {
             assertThat(account.call().amounts()).containsExactly(1L, 3L);
             // The key was lost with its commit.
             book(account, 2);
-            assertThat(account.call().amounts()).containsExactly(1L, 3L, 2L).hasSameElementsAs(account.rows());
+            // The application's pool can still hold a connection to the former primary.
+            List<Long> rows = await().ignoreExceptions().until(account::rows, Objects::nonNull);
+            assertThat(account.call().amounts()).containsExactly(1L, 3L, 2L).hasSameElementsAs(rows);
         }
         await().ignoreExceptions().untilAsserted(() -> {
             assertThat(read.call().amounts()).isEqualTo(watched.get()).containsExactly(1L);
