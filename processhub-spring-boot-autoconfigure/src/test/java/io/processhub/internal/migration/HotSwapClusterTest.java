@@ -120,7 +120,7 @@ class HotSwapClusterTest {
             assertThat(hubs.running()).hasSize(children);
             // A child whose thread was descheduled just before it started also counts as
             // down.
-            assertThat(this.witness.pauses()).as("children with downtime").hasSizeLessThan(children / 10);
+            assertThat(this.witness.pauses()).as("children with downtime").hasSizeLessThan(children / 80);
         }
     }
 
