@@ -72,14 +72,21 @@ public final class MapFaults {
      */
     public static <K> void assertTimesOut(IMap<K, Object> map, K entry, Function<Duration, CompletionStage<?>> call,
             String message) {
-        CountDownLatch release = new CountDownLatch(1);
-        map.submitToKey(entry, new Stuck<>(release));
-        try {
+        whileBlocked(map, entry, () -> {
             assertThat(call.apply(Duration.ofMinutes(1)).toCompletableFuture()).isNotDone();
             CompletableFuture<?> answer = call.apply(Duration.ofMillis(200)).toCompletableFuture();
             assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> answer.get(30, TimeUnit.SECONDS))
                 .withCauseInstanceOf(TimeoutException.class)
                 .withMessageContaining(message);
+        });
+    }
+
+    /** Run an action while the partition thread of a local entry is blocked. */
+    public static <K> void whileBlocked(IMap<K, Object> map, K entry, Runnable action) {
+        CountDownLatch release = new CountDownLatch(1);
+        map.submitToKey(entry, new Stuck<>(release));
+        try {
+            action.run();
         }
         finally {
             release.countDown();

@@ -40,8 +40,8 @@ import io.processhub.internal.type.ChildTypes;
  * @param monitor monitors calls and callbacks
  * @param timers fires alarms and passivates entities
  * @param deliveries makes a child execute its stored messages; must not block
- * @param deletions receives a deleted entity, and completes when no other member would
- * activate it again; must not block
+ * @param deletions receives a deleted entity, and reports whether it is certain that no
+ * other member will activate it again; must not block
  * @param work returns the tracker of the running work of a new incarnation, given its
  * type
  */
@@ -49,7 +49,7 @@ public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Che
         Consumer<List<IncomingCall>> returnedCalls, ChildObserver observer, BiConsumer<ChildKey, byte[]> stateOffers,
         Consumer<CoordinatorInput> signals, Consumer<ProcessHubEvent> events, RedundancyStrategy redundancy,
         ShutdownFlag shutdownFlag, ExecutionMonitor monitor, ChildTimers timers, Consumer<ChildKey> deliveries,
-        Function<ChildKey, CompletableFuture<?>> deletions, Function<String, RunningWork> work) {
+        Function<ChildKey, CompletableFuture<Boolean>> deletions, Function<String, RunningWork> work) {
 
     /** Create the host of children that run without a hub. */
     public ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Checkpoints checkpoints,
@@ -58,7 +58,7 @@ public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Che
             Consumer<ProcessHubEvent> events, RedundancyStrategy redundancy, ShutdownFlag shutdownFlag,
             ExecutionMonitor monitor, ChildTimers timers, Consumer<ChildKey> deliveries) {
         this(hubId, types, lease, checkpoints, returnedCalls, observer, stateOffers, signals, events, redundancy,
-                shutdownFlag, monitor, timers, deliveries, (_) -> CompletableFuture.allOf(),
+                shutdownFlag, monitor, timers, deliveries, (_) -> CompletableFuture.completedFuture(true),
                 new MemberWork(monitor, Duration.ofMinutes(10))::track);
     }
 
@@ -68,7 +68,7 @@ public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Che
     }
 
     ChildHost with(Consumer<CoordinatorInput> signals, LeaseDeadline deadline,
-            Function<ChildKey, CompletableFuture<?>> deletions, Function<String, RunningWork> work) {
+            Function<ChildKey, CompletableFuture<Boolean>> deletions, Function<String, RunningWork> work) {
         return new ChildHost(this.hubId, this.types, deadline, this.checkpoints, this.returnedCalls, this.observer,
                 this.stateOffers, signals, this.events, this.redundancy, this.shutdownFlag, this.monitor, this.timers,
                 this.deliveries, deletions, work);

@@ -115,8 +115,8 @@ public final class ChildThreads {
      * of the coordinator.
      * @param deletions see {@link ChildHost#deletions()}
      */
-    public ChildHost hostOfRange(Consumer<CoordinatorInput> range, Function<ChildKey, CompletableFuture<?>> deletions,
-            RunningWork work) {
+    public ChildHost hostOfRange(Consumer<CoordinatorInput> range,
+            Function<ChildKey, CompletableFuture<Boolean>> deletions, RunningWork work) {
         return this.host.with((signal) -> {
             CoordinatorInput report = withFailedActivation(signal);
             removeIfExited(signal, this.inRanges);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -29,6 +30,7 @@ import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.LocalTask;
 import io.processhub.internal.mailbox.MailboxOwner;
@@ -109,7 +111,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private volatile boolean failedToActivate;
 
-    private volatile @Nullable CompletableFuture<?> deletion;
+    private volatile @Nullable CompletableFuture<Boolean> deletion;
 
     /** The bean, once it has received its state. */
     private volatile ChildTypes.@Nullable Instance initialized;
@@ -752,11 +754,26 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         return true;
     }
 
+    /**
+     * Acknowledge a deletion once a crash cannot bring the entity back. Other work that
+     * has deleted it waits only briefly, because its own changes are committed.
+     */
     @Override
-    public void awaitDeletion() {
-        CompletableFuture<?> pending = this.deletion;
-        if (pending != null) {
-            pending.join();
+    public void reply(MailboxWork work, CallResult result) {
+        CompletableFuture<Boolean> pending = this.deletion;
+        if (pending == null || result instanceof CallResult.Failed) {
+            work.reply(result);
+        }
+        else if (work instanceof IncomingCall call && call.command() == HubCommand.DELETE) {
+            pending.thenAcceptAsync(
+                    (recorded) -> call.reply(recorded ? result
+                            : CallResult.Failed.of(ChildCallException.Reason.CHILD_STOPPED,
+                                    "the deletion was not confirmed, because the entity's range ended on this member")),
+                    Threads.virtual("processhub-confirm")::start);
+        }
+        else {
+            pending.copy().completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
+            work.reply(result);
         }
     }
 
@@ -772,8 +789,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             unread.confirm();
             this.failedToActivate = false;
             this.deletion = this.host.deletions().apply(key());
-            awaitDeletion();
-            call.reply(new CallResult.Shared(null));
+            reply(call, new CallResult.Shared(null));
         }
         catch (InterruptedException | RuntimeException ex) {
             call.fail(ChildCallException.Reason.CHILD_STOPPED,

@@ -150,7 +150,10 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
                 () -> this.requests.restart(key));
     }
 
-    /** Move a child. An active entity moves together with its range, and stays active. */
+    /**
+     * Move a child. An active entity moves together with its range, and stays active
+     * unless it has been deleted meanwhile.
+     */
     CompletableFuture<Void> move(ChildKey key, MemberId target) {
         this.locator.gate().requireRequests();
         OperatorCommandRouter.logRequest(this.requests.hubId(), "move child " + key + " to " + target);
@@ -159,7 +162,9 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
         }
         return manage(EntityMessage.Action.FIND, key)
             .thenCompose((entity) -> this.requests.move(key, entity.isPresent() ? EntityRanges.of(key) : key, target))
-            .thenCompose((_) -> this.reactivation.activateNow(key));
+            .thenComposeAsync(
+                    (_) -> this.ranges.hasEnded(key) ? CompletableFuture.allOf() : this.reactivation.activateNow(key),
+                    THREADS);
     }
 
 }

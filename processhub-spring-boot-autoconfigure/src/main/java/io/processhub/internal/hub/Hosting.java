@@ -98,8 +98,8 @@ final class Hosting implements IncomingCalls.Mailboxes {
         return new ChildHost(this.setup.hubId(), this.setup.types(), this.member.lease(), this.checkpoints,
                 this.incoming::returnCalls, this.setup.observer(), (key, state) -> this.calls.get().merge(key, state),
                 this::onChildInput, this.setup.listener(), this.member.view().ownership().redundancy(),
-                new ShutdownFlag(), monitor, timers, this.delivery::deliver, (_) -> CompletableFuture.allOf(),
-                this.runningWork::track);
+                new ShutdownFlag(), monitor, timers, this.delivery::deliver,
+                (_) -> CompletableFuture.completedFuture(true), this.runningWork::track);
     }
 
     private EntityRequests createEntityRequests() {

@@ -170,9 +170,7 @@ public final class Callee {
         }
         else {
             unit.resultCompleted();
-            CallResult result = outcome.returned(reply);
-            this.owner.awaitDeletion();
-            call.reply(result);
+            this.owner.reply(call, outcome.returned(reply));
         }
         return null;
     }

@@ -37,8 +37,9 @@ public interface MailboxOwner {
     /** Execute a request to repair or expire the entity, and respond to it. May block. */
     void maintain(IncomingCall call);
 
-    /** If the child has been deleted, wait briefly until a crash cannot bring it back. */
-    default void awaitDeletion() {
+    /** Send the result of work that has ended, and may have deleted the child. */
+    default void reply(MailboxWork work, CallResult result) {
+        work.reply(result);
     }
 
 }

@@ -136,6 +136,14 @@ public final class LocalRanges implements Runnable {
         return range != null && range.wasDeleted(entity);
     }
 
+    /**
+     * Return whether an entity of a type that works without being called has ended for
+     * good, according to the list of its range. This method blocks.
+     */
+    public boolean hasEnded(ChildKey entity) {
+        return RememberedEntities.omits(this.environment.threads().host().checkpoints().store().memory(), entity);
+    }
+
     /** Return the number of active entities by type. */
     Map<String, Long> counts() {
         return this.ranges.values()

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -286,6 +285,8 @@ final class RangeInstance {
     private void write(RememberedEntities list) {
         if (!this.ended && isEntitled()) {
             list.write((inherited) -> {
+                // A merge of the maps can bring back a list from before a deletion.
+                inherited.stream().filter(this::wasDeleted).forEach((entity) -> list.set(entity, false));
                 post(false, () -> inherited.forEach(this.retries::continues));
                 this.environment.events().inherited(key(), inherited);
             });
@@ -317,17 +318,15 @@ final class RangeInstance {
         }
     }
 
-    private CompletableFuture<?> onDeleted(ChildKey entity) {
+    private CompletableFuture<Boolean> onDeleted(ChildKey entity) {
         RememberedEntities list = this.remembered;
         if (list == null) {
-            return CompletableFuture.allOf();
+            return CompletableFuture.completedFuture(true);
         }
         this.deleted.put(entity, now());
-        list.set(entity, false);
-        // A silent member must not fail the deletion. The write is retried later.
-        return CompletableFuture.runAsync(() -> write(list), THREADS::start)
-            .orTimeout(1, TimeUnit.SECONDS)
-            .handle((_, _) -> true);
+        remember(entity, false);
+        CompletableFuture<Boolean> omitted = list.omitted(entity);
+        return this.ended ? CompletableFuture.completedFuture(false) : omitted;
     }
 
     boolean wasDeleted(ChildKey entity) {
@@ -375,6 +374,7 @@ final class RangeInstance {
     private void forward(CoordinatorInput input) {
         if (input instanceof CoordinatorInput.ChildExited) {
             this.ended = true;
+            Optional.ofNullable(this.remembered).ifPresent(RememberedEntities::close);
         }
         this.environment.threads().host().signals().accept(input);
     }

@@ -3,13 +3,17 @@ package io.processhub.internal.range;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateQueries;
@@ -28,8 +32,11 @@ final class RememberedEntities {
 
     private final Set<ChildKey> keys = ConcurrentHashMap.newKeySet();
 
-    /** The entities that the stored list may still contain although they have ended. */
-    private final Set<ChildKey> removed = ConcurrentHashMap.newKeySet();
+    /**
+     * The entities that the stored list may still contain although they have ended, each
+     * with the result of {@link #omitted}.
+     */
+    private final Map<ChildKey, CompletableFuture<Boolean>> removed = new ConcurrentHashMap<>();
 
     private volatile boolean changed = true;
 
@@ -50,10 +57,34 @@ final class RememberedEntities {
     void set(ChildKey entity, boolean remembered) {
         synchronized (this.keys) {
             if (remembered ? this.keys.add(entity) : this.keys.remove(entity)) {
-                var _ = remembered ? this.removed.remove(entity) : this.removed.add(entity);
+                if (remembered) {
+                    settle(entity, omitted(entity));
+                }
+                else {
+                    this.removed.put(entity, new CompletableFuture<>());
+                }
                 this.changed = true;
             }
         }
+    }
+
+    /**
+     * Return a future that completes when the stored list no longer has an entity that
+     * has ended, or when that entity is active again. Its result is {@code false} if the
+     * range has ended first.
+     */
+    CompletableFuture<Boolean> omitted(ChildKey entity) {
+        return Objects.requireNonNullElse(this.removed.get(entity), CompletableFuture.completedFuture(true));
+    }
+
+    /** Record that this list will not be written again. */
+    void close() {
+        this.removed.values().forEach((omitted) -> omitted.complete(false));
+    }
+
+    private void settle(ChildKey entity, CompletableFuture<Boolean> omitted) {
+        this.removed.remove(entity, omitted);
+        omitted.complete(true);
     }
 
     /** Write the list again, because the map may have lost it. */
@@ -86,7 +117,7 @@ final class RememberedEntities {
                 inherited.accept(
                         Stream.concat(earlier.stream(), inherit(decode(entry.bytes())).stream()).distinct().toList());
             }
-            List<ChildKey> omitted = List.copyOf(this.removed);
+            Map<ChildKey, CompletableFuture<Boolean>> omitted = Map.copyOf(this.removed);
             byte[] list = ValueJson.PLAIN
                 .write(this.keys.stream().map(ChildKey::value).toArray(String[]::new), String[].class)
                 .getBytes(StandardCharsets.UTF_8);
@@ -98,7 +129,7 @@ final class RememberedEntities {
                 this.changed = true;
             }
             else {
-                omitted.forEach(this.removed::remove);
+                omitted.forEach(this::settle);
             }
         }
         catch (RuntimeException ex) {
@@ -109,7 +140,7 @@ final class RememberedEntities {
 
     private List<ChildKey> inherit(List<ChildKey> stored) {
         synchronized (this.keys) {
-            List<ChildKey> current = stored.stream().filter((entity) -> !this.removed.contains(entity)).toList();
+            List<ChildKey> current = stored.stream().filter((entity) -> !this.removed.containsKey(entity)).toList();
             this.keys.addAll(current);
             return current;
         }
@@ -119,6 +150,15 @@ final class RememberedEntities {
     static List<ChildKey> read(StateStore store, ChildKey range) {
         StoredState entry = peek(store, range);
         return decode((entry != null) ? entry.bytes() : null);
+    }
+
+    /**
+     * Return whether the range of an entity has a stored list without it. This method
+     * blocks.
+     */
+    static boolean omits(StateStore store, ChildKey entity) {
+        StoredState entry = peek(store, EntityRanges.of(entity));
+        return entry != null && !decode(entry.bytes()).contains(entity);
     }
 
     private static @Nullable StoredState peek(StateStore store, ChildKey range) {

@@ -29,11 +29,14 @@ import io.processhub.HubScheduled;
 import io.processhub.Ownership;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.hazelcast.map.StateKey;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.H2Databases;
+import io.processhub.support.MapFaults;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestClock;
@@ -138,6 +141,50 @@ class EntityLifeClusterTest {
 
             trial.awaitTicks(witness, 20);
             assertThat(ids).filteredOn((id) -> trial.stored(TickerApi.class, id).isPresent()).isEmpty();
+        }
+    }
+
+    @Test
+    void deletionIsNotAcknowledgedWhileTheNextHolderWouldReactivateTheEntity() {
+        try (Trial trial = new Trial(Disturbance.KILL)) {
+            trial.start();
+            String id = trial.create(Activity.DELETED);
+            trial.awaitTicks(id, 2);
+            StateKey list = new StateKey(EntityRanges.of(Trial.key(Activity.DELETED, id)));
+            HazelcastInstance owner = trial.cluster.members()
+                .stream()
+                .map((member) -> member.bean(HazelcastInstance.class))
+                .filter((member) -> member.getPartitionService().getPartition(list).getOwner().localMember())
+                .findFirst()
+                .orElseThrow();
+
+            MapFaults.whileBlocked(owner.getMap(HazelcastConfigs.statesName("default")), list,
+                    () -> assertThat(trial.hub()
+                        .deleteEntity(TickerApi.class, id, CallOptions.defaults().withTimeout(Duration.ofSeconds(2))))
+                        .failsWithin(TestApplications.LONG));
+
+            trial.hub().deleteEntity(TickerApi.class, id).join();
+        }
+    }
+
+    @Test
+    void manualMoveDoesNotReactivateAnEntityThatIsBeingDeleted() {
+        try (Trial trial = new Trial(Disturbance.MOVE)) {
+            trial.start();
+            String witness = trial.create(Activity.SCHEDULED);
+            String id = trial.create(Activity.DELETED);
+            String key = Trial.key(Activity.DELETED, id).value();
+            CompletableFuture<Boolean> cleanup = new CompletableFuture<>();
+            hung.put(id, cleanup);
+            trial.delete(id).join();
+
+            CompletableFuture<?> move = trial.hub().move(key, trial.hub().localMember().id());
+            trial.awaitTicks(witness, 2);
+            cleanup.complete(true);
+            move.join();
+
+            trial.awaitTicks(witness, 5);
+            assertThat(activations).containsEntry(key, 1);
         }
     }
 
@@ -368,7 +415,7 @@ class EntityLifeClusterTest {
                 case DELETED -> {
                     entity(Activity.SCHEDULED).add(0);
                     awaitTicks(id(Activity.SCHEDULED), 10);
-                    assertThat(stored(TickerApi.class, id)).isEmpty();
+                    assertThat(stored(TickerApi.class, id)).as("after %s", this.disturbance).isEmpty();
                 }
             }
         }
