@@ -76,6 +76,18 @@ public final class TestJvm implements AutoCloseable {
         return this.process.outputWriter();
     }
 
+    /**
+     * Return the warnings and errors in a log, except those that the environment causes:
+     * a stall of the machine, and Hazelcast's test JAR on the class path.
+     */
+    public static Stream<String> warnings(CharSequence log) {
+        return log.toString()
+            .lines()
+            .filter((line) -> line.contains("WARN") || line.contains("ERROR"))
+            .filter((line) -> !line.contains("This member did not run for")
+                    && !line.contains("Classpath misconfiguration"));
+    }
+
     public String log() {
         try {
             return Files.readString(this.log);

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.TestCluster;
@@ -35,14 +34,6 @@ class ColocatedApplicationsJvmTest {
                     "spring.main.web-application-type=none", "spring.main.banner-mode=off"), settings));
     }
 
-    private static Stream<String> warnings(TestJvm jvm) {
-        return jvm.log()
-            .lines()
-            .filter((line) -> line.contains("WARN") || line.contains("ERROR"))
-            // Hazelcast warns because its test JAR is on the class path.
-            .filter((line) -> !line.contains("Classpath misconfiguration"));
-    }
-
     @Test
     void onlyInstancesOfSameApplicationJoinWithoutSpuriousWarnings() throws IOException {
         try (ServerSocket silent = new ServerSocket(this.port, 50, InetAddress.getLoopbackAddress());
@@ -55,7 +46,7 @@ class ColocatedApplicationsJvmTest {
                 assertThat(second.log()).containsPattern("members \\[127.0.0.1:\\d+, 127.0.0.1:\\d+]");
                 assertThat(another.log()).containsPattern("members \\[127.0.0.1:\\d+]");
                 for (TestJvm jvm : List.of(first, second, another)) {
-                    await().untilAsserted(() -> assertThat(warnings(jvm)).singleElement()
+                    await().untilAsserted(() -> assertThat(TestJvm.warnings(jvm.log())).singleElement()
                         .asString()
                         .contains("No member responds on port " + silent.getLocalPort()));
                 }

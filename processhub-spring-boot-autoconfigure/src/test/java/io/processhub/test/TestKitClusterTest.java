@@ -12,6 +12,7 @@ import io.processhub.Member;
 import io.processhub.support.Children;
 import io.processhub.support.SleepingChild;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -152,9 +153,8 @@ class TestKitClusterTest {
             cluster.leave(cluster.members().getFirst());
             cluster.leave(cluster.members().getFirst());
         }
-        assertThat(output).contains("30 children were not handed over because no other member could accept them")
-            .doesNotContain(" WARN ")
-            .doesNotContain(" ERROR ");
+        assertThat(output).contains("30 children were not handed over because no other member could accept them");
+        assertThat(TestJvm.warnings(output)).isEmpty();
     }
 
     @Test

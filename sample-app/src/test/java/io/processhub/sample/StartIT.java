@@ -41,7 +41,8 @@ class StartIT {
                 .allSatisfy((api) -> assertThat(api.get("/monitors/demo-ok").body().at("/results/0/status").asInt())
                     .isEqualTo(200)));
             assertThat(first.log()).contains("Hub 'uptime-monitor' runs on")
-                .doesNotContain(" WARN ", " ERROR ", " c.h.", "com.hazelcast.system");
+                .doesNotContain(" c.h.", "com.hazelcast.system");
+            assertThat(TestJvm.warnings(first.log())).isEmpty();
 
             JsonNode before = await().until(() -> members.getFirst().get("/monitors/demo-ok").body().path("monitor"),
                     (monitor) -> monitor.path("member").isString());

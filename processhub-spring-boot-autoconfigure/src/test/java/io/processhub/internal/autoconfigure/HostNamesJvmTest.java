@@ -50,7 +50,8 @@ class HostNamesJvmTest {
             members.write("hosts", "127.0.0.11 one.test\n127.0.0.13 two.test\n");
             TestJvm moved = start(members, hosts, "moved", "two.test");
             members.awaitRunning(CHILDREN, "one", "moved");
-            assertThat(moved.log()).contains("runs on 127.0.0.13:").doesNotContain("WARN ");
+            assertThat(moved.log()).contains("runs on 127.0.0.13:");
+            assertThat(TestJvm.warnings(moved.log())).isEmpty();
             assertThat(members.recorder.violations()).noneMatch((fault) -> fault.contains("runs twice"));
         }
     }

@@ -94,6 +94,10 @@ class MapQuorumClusterTest {
         awaitWrite(winner, "shared");
         awaitWrite(loser, "shared too");
         this.network.split(winner, loser);
+        // Hazelcast evaluates the protection asynchronously.
+        await().until(() -> !loser.getSplitBrainProtectionService()
+            .getSplitBrainProtection(HazelcastConfigs.registryName("hub"))
+            .hasMinimumSize());
         await().untilAsserted(() -> assertRejected(loser, "lost"));
         awaitWrite(winner, "won");
         this.network.merge(winner, loser);

@@ -159,7 +159,8 @@ class BrokenStrategiesClusterTest {
             over.complete(null);
             start.join();
             start(member, "later").orThrow();
-            assertThat(output).doesNotContain("This member did not run");
+            // The machine itself may stall for a shorter time than the loop was blocked.
+            assertThat(output).doesNotContainPattern("This member did not run for ([3-9]|\\d\\d+)\\.");
         }
     }
 

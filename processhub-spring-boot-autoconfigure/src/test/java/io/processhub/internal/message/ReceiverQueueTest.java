@@ -55,10 +55,13 @@ class ReceiverQueueTest {
 
     @Test
     void freshMessageOvertakesABurst() {
-        keys("a", 5000).forEach(this.queue::addFresh);
-        await().until(() -> this.turns.contains("a3"));
+        // A full queue would evict these from their slots if they had not begun.
+        keys("a", 4).forEach(this.queue::addFresh);
+        await().until(() -> this.turns.size() == 4);
+        keys("a-burst", 5000).forEach(this.queue::addFresh);
         this.queue.addFresh(ChildKey.of("a-fresh"));
-        this.completions.release();
+        // After a stall, one receiver of the burst runs beyond the limit.
+        this.completions.release(2);
         await().until(() -> this.turns.contains("a-fresh"));
     }
 

@@ -60,6 +60,7 @@ class ExhaustedPoolShutdownClusterTest {
     @Test
     void remainingMemberWritesStatesOfMemberThatLeft(CapturedOutput output) throws Exception {
         ConfigurableApplicationContext first = start();
+        DurableChildrenClusterTest.awaitRegistryLoaded(first.getBean(HazelcastInstance.class));
         ConfigurableApplicationContext second = start();
         ProcessHubTemplate hub = second.getBean(ProcessHubTemplate.class);
         await().until(() -> hub.members().size() == 2);

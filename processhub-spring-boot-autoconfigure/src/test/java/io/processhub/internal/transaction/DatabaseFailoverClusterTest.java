@@ -429,7 +429,7 @@ class DatabaseFailoverClusterTest {
             }
         });
         assertThat(epochOf(read)).isGreaterThan(epoch);
-        assertThat(losses).as("one report by each member that shows the loss in its health")
+        await().untilAsserted(() -> assertThat(losses).as("one report by each member that shows the loss in its health")
             .isNotEmpty()
             .hasSameSizeAs(cluster.kit()
                 .members()
@@ -437,7 +437,7 @@ class DatabaseFailoverClusterTest {
                 .filter((member) -> HubHealthIndicator.detailsOf(member.bean(LocalHub.class))
                     .toString()
                     .contains("lost confirmed commits"))
-                .toList());
+                .toList()));
     }
 
     private static long epochOf(Handle account) throws Refused {

@@ -190,8 +190,11 @@ class TlsClusterTest {
                 idle.add(connect());
             }
             assertAccepted(member);
-            idle.getFirst().setSoTimeout((int) Handshakes.TIMEOUT.dividedBy(2).toMillis());
-            assertThat(isClosedByMember(idle.getFirst())).as("closed before the timeout").isTrue();
+            for (Socket socket : idle) {
+                socket.setSoTimeout(1);
+            }
+            await("closed before the timeout").atMost(Handshakes.TIMEOUT.dividedBy(2))
+                .until(() -> idle.stream().filter(TlsClusterTest::isClosedByMember).count() >= Handshakes.MAX_PENDING);
         }
         finally {
             for (Socket socket : idle) {

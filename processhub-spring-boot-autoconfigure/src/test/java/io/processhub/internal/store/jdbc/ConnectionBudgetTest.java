@@ -90,9 +90,12 @@ class ConnectionBudgetTest {
         for (int i = 0; i < 10; i++) {
             this.pool.getConnection();
         }
+        this.pool.setConnectionTimeout(30_000);
         occupy("a", 1);
+        this.pool.setConnectionTimeout(250);
         assertThatExceptionOfType(ExecutionException.class).isThrownBy(new Task("b")::borrow)
             .withCauseInstanceOf(SQLTransientConnectionException.class);
+        this.pool.setConnectionTimeout(30_000);
         Task call = new Task("call");
         call.thread.execute(() -> Objects.requireNonNull(BackgroundScope.current()).close());
         call.borrow();

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
@@ -35,12 +36,15 @@ class H2ArbiterTest extends ArbiterContract {
 
         private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
 
+        private final AtomicInteger attempts = new AtomicInteger();
+
         UnavailableDataSource(DataSource database) {
             super(database);
         }
 
         @Override
         public Connection getConnection() throws SQLException {
+            this.attempts.incrementAndGet();
             this.back.join();
             Connection connection = super.getConnection();
             this.connections.add(connection);
@@ -67,12 +71,14 @@ class H2ArbiterTest extends ArbiterContract {
         tables.createForArbiter(database);
         UnavailableDataSource away = new UnavailableDataSource(database);
         JdbcArbiter arbiter = new JdbcArbiter(away, tables, "hub", Duration.ofMillis(20));
-        for (int i = 0; i < 5; i++) {
+        // A request can time out before it begins to connect.
+        await().until(() -> {
             assertThat(arbiter.ask(new Effect.CallArbiter(-1, null, Duration.ZERO)))
                 .failsWithin(Duration.ofSeconds(10));
-        }
+            return away.attempts.get() >= 5;
+        });
         away.back.complete(null);
-        await().until(() -> away.connections.size() >= 5 && away.open() <= 1);
+        await().until(() -> away.connections.size() == away.attempts.get() && away.open() <= 1);
         arbiter.release();
     }
 

@@ -52,7 +52,7 @@ class HikariReservesTest {
         try (Connection _ = this.pool.getConnection()) {
             this.child.execute(() -> this.reserves.attach(null));
             try (Connection _ = borrowInChild()) {
-                assertThatExceptionOfType(ExecutionException.class).isThrownBy(this::borrowInChild)
+                assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> borrowInChild(500))
                     .withCauseInstanceOf(SQLTransientConnectionException.class)
                     .withMessageContaining("processhub.durability.connections");
             }
@@ -118,6 +118,11 @@ class HikariReservesTest {
     }
 
     private Connection borrowInChild() throws Exception {
+        return borrowInChild(3000);
+    }
+
+    private Connection borrowInChild(long timeout) throws Exception {
+        this.pool.setConnectionTimeout(timeout);
         return this.child.submit(() -> this.pool.getConnection()).get();
     }
 
