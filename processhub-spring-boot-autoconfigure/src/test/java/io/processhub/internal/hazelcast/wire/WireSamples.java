@@ -153,6 +153,7 @@ final class WireSamples {
     private Object collection(Class<?> type, Type[] parts) {
         List<Object> elements = IntStream.range(0, this.full ? 2 : this.random.nextInt(4))
             .mapToObj((i) -> of(parts[0]))
+            .distinct()
             .toList();
         if (type == List.class) {
             return elements;
