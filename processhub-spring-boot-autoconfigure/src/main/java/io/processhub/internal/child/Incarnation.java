@@ -769,7 +769,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
                     (recorded) -> call.reply(recorded ? result
                             : CallResult.Failed.of(ChildCallException.Reason.CHILD_STOPPED,
                                     "the deletion was not confirmed, because the entity's range ended on this member")),
-                    Threads.virtual("processhub-confirm")::start);
+                    pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
         }
         else {
             pending.copy().completeOnTimeout(false, 1, TimeUnit.SECONDS).join();

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildError;
@@ -31,6 +32,7 @@ import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.type.ChildClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,9 +164,11 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
         }
         return manage(EntityMessage.Action.FIND, key)
             .thenCompose((entity) -> this.requests.move(key, entity.isPresent() ? EntityRanges.of(key) : key, target))
-            .thenComposeAsync(
-                    (_) -> this.ranges.hasEnded(key) ? CompletableFuture.allOf() : this.reactivation.activateNow(key),
-                    THREADS);
+            .thenCompose((_) -> CompletableFuture.supplyAsync(() -> this.ranges.hasEnded(key), THREADS)
+                .orTimeout(ChildClient.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                // The range's new holder activates the entities on its list anyway.
+                .exceptionally((_) -> true))
+            .thenCompose((ended) -> ended ? CompletableFuture.allOf() : this.reactivation.activateNow(key));
     }
 
 }

@@ -17,6 +17,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.child.ChildThreads;
 import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -141,7 +142,9 @@ public final class LocalRanges implements Runnable {
      * good, according to the list of its range. This method blocks.
      */
     public boolean hasEnded(ChildKey entity) {
-        return RememberedEntities.omits(this.environment.threads().host().checkpoints().store().memory(), entity);
+        ChildHost host = this.environment.threads().host();
+        return host.types().worksUncalled(EntityKeys.type(entity))
+                && RememberedEntities.omits(host.checkpoints().store().memory(), entity);
     }
 
     /** Return the number of active entities by type. */

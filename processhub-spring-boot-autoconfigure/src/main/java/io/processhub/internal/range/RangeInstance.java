@@ -140,7 +140,12 @@ final class RangeInstance {
     }
 
     private boolean isEntitled() {
-        return this.host.lease().isValid() && this.environment.rules().holds(key())
+        return mayWriteList() && this.environment.rules().holds(key());
+    }
+
+    /** A range that is being stopped still has to record the last deletions. */
+    private boolean mayWriteList() {
+        return this.host.lease().isValid() && this.environment.rules().hasClaim(key())
                 && this.environment.current().getAsBoolean() && !this.environment.threads().isInterrupted();
     }
 
@@ -277,13 +282,13 @@ final class RangeInstance {
     }
 
     void writeSoon() {
-        if (this.remembered != null && this.remembered.isChanged() && isEntitled()) {
+        if (this.remembered != null && this.remembered.isChanged() && mayWriteList()) {
             this.writes.request(this.remembered);
         }
     }
 
     private void write(RememberedEntities list) {
-        if (!this.ended && isEntitled()) {
+        if (!this.ended && mayWriteList()) {
             list.write((inherited) -> {
                 // A merge of the maps can bring back a list from before a deletion.
                 inherited.stream().filter(this::wasDeleted).forEach((entity) -> list.set(entity, false));

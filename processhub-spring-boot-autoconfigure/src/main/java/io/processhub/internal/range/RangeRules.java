@@ -27,6 +27,15 @@ public record RangeRules(MemberId self, RegistryView view, Supplier<List<Member>
         return row != null && !row.isRemoved() && row.claimOf(this.self) != null;
     }
 
+    /**
+     * Return whether this member has the claim on a range, even one that is being
+     * stopped.
+     */
+    boolean hasClaim(ChildKey range) {
+        ChildRecord row = this.view.get(range);
+        return row != null && row.claimOf(this.self) != null;
+    }
+
     /** Return whether the holder of an entity's range may activate it. */
     public boolean mayRunInRange(ChildKey entity) {
         ChildRecord own = this.view.get(entity);
