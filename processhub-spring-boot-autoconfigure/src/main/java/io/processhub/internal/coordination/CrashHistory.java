@@ -176,19 +176,19 @@ final class CrashHistory {
     }
 
     /**
-     * Send the history to new members if this member is the oldest. They need it because
-     * a new member often replaces a crashed one and takes over its children.
+     * Send the history to new members, which need it because they often replace a crashed member and take over its children. The oldest member sends all of it. Each other one sends its own takeovers, which the oldest may not have received yet.
      */
     void membersChanged() {
         this.informed.removeIf((id) -> !this.member.membership().isPresent(id));
         for (Member other : this.member.membership().others()) {
-            if (this.informed.add(other.id()) && this.member.isOldest()) {
+            if (this.informed.add(other.id())) {
                 List<Takeover> all = new ArrayList<>();
                 this.entries.forEach((key,
                         entry) -> all.add(new Takeover(key, entry.startId(), entry.epoch(), entry.crashes(),
                                 entry.lost(), entry.taker(), entry.survivedMillis(),
                                 Duration.between(entry.at(), this.member.now()).toMillis())));
-                send(other, all);
+                all.removeIf((takeover) -> !this.member.isOldest() && !takeover.taker().equals(this.member.self()));
+send(other, all);
             }
         }
     }

@@ -254,7 +254,7 @@ final class Chaos {
     static int withRenewedRanges(long seed, PartitionToleranceStrategy tolerance) {
         int[] answered = { 0 };
         run(seed, null, tolerance, (run) -> {
-            run.simulation().setup().exhaustEpochs();
+            run.simulation().setup().exhaustEpochs(true);
             answered[0] = new EntityRun(run.simulation(), run.faults()).play();
         });
         return answered[0];

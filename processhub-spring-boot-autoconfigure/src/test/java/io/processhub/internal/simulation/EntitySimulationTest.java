@@ -93,7 +93,7 @@ class EntitySimulationTest {
         Long epoch = Objects.requireNonNull(holder.running().get(entity));
         long first = Objects.requireNonNull(holder.view().get(EntityRanges.of(entity))).epoch();
 
-        stage.simulation().setup().exhaustEpochs();
+        stage.simulation().setup().exhaustEpochs(true);
 
         assertThat(stage.advanceUntil(20_000, () -> !epoch.equals(holder.running().get(entity)))).isFalse();
         assertThat(Objects.requireNonNull(holder.view().get(EntityRanges.of(entity))).epoch())

@@ -161,12 +161,18 @@ final class Settling {
             this.simulation.join();
         }
         awaitConvergence();
-        this.simulation.network().calm();
-        this.simulation.run(CALM);
-        this.audit.compareAll();
+        audit();
     }
 
-    private void awaitConvergence() {
+    /** Compare the members at a time when no update is in flight. */
+private void audit() {
+this.setup.exhaustEpochs(false);
+this.simulation.network().calm();
+this.simulation.run(CALM);
+this.audit.compareAll();
+}
+
+private void awaitConvergence() {
         Instant begin = this.scheduler.now();
         do {
             releaseQuarantined();
@@ -248,9 +254,7 @@ final class Settling {
         if (!isHeldByAll()) {
             throw new AssertionError("quorum was never regained on " + withoutQuorum() + this.simulation.voterSets());
         }
-        this.simulation.network().calm();
-        this.simulation.run(CALM);
-        this.audit.compareAll();
+        audit();
     }
 
 }

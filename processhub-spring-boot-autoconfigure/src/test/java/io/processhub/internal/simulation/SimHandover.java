@@ -48,7 +48,10 @@ final class SimHandover {
     private void reject(SimChild child, boolean deferred) {
         this.scheduler.after(this.scheduler.millis(0, 50), () -> {
             if (this.children.isCurrent(child) && child.isFreezing() != deferred) {
-                child.thaw();
+                // A child that defers has not frozen, and may have been stopped since.
+if (!deferred) {
+child.thaw();
+}
                 this.node.signal(new CoordinatorInput.MoveRejected(child.key(), child.startEpoch(), child.incarnation(),
                         deferred, "not now"));
             }

@@ -80,13 +80,10 @@ final class SimRanges {
                                 .filter((entity) -> EntityRanges.of(entity).equals(child.key()))
                                 .forEach(this.abandoned::add);
                         }
-                        if (this.entities.stream()
-                            .filter((entity) -> !this.abandoned.contains(entity)
-                                    || this.node.active().containsKey(entity))
-                            .map(EntityRanges::of)
-                            .anyMatch(child.key()::equals)) {
-                            throw new AssertionError("an entity is active under " + child.key() + ", which has ended");
-                        }
+                        for (ChildKey entity : this.entities) {
+if (EntityRanges.of(entity).equals(child.key()) && (!this.abandoned.contains(entity) || this.node.active().containsKey(entity))) {
+throw new AssertionError(entity + " is active on " + this.node.name() + " under " + child.key() + ", which has ended");
+}}
                         this.node.children().exit(child, exited.reason());
                     }
                     else {
@@ -138,7 +135,7 @@ final class SimRanges {
     boolean intercept(Effect effect) {
         if (effect instanceof Effect.StartChild(ChildSpec spec, Claim claim, long _, boolean _, long _)
                 && EntityKeys.isEntity(spec.key())
-                && (running(EntityRanges.of(spec.key())) != null || !this.rules.mayRunAlone(spec.key()))) {
+                && (running(EntityRanges.of(spec.key())) != null || hosts(spec.key()) || !this.rules.mayRunAlone(spec.key()))) {
             this.node.later(Duration.ZERO,
                     () -> this.node.signalCoordinator(new CoordinatorInput.ChildExited(spec.key(), claim.epoch(),
                             claim.incarnation(), new ExitReason.Completed())));

@@ -164,9 +164,9 @@ final class SimSettings {
         return members.stream().map(Member::id).noneMatch(this.withoutRanges::contains);
     }
 
-    /** Make ranges renew their claims about once a second. */
-    void exhaustEpochs() {
-        this.exhaustsEpochs = true;
+    /** Set whether ranges renew their claims about once a second. */
+    void exhaustEpochs(boolean on) {
+        this.exhaustsEpochs = on;
     }
 
     boolean runsOutOfEpochs() {
