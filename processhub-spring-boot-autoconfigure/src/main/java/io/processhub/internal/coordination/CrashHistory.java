@@ -176,7 +176,9 @@ final class CrashHistory {
     }
 
     /**
-     * Send the history to new members, which need it because they often replace a crashed member and take over its children. The oldest member sends all of it. Each other one sends its own takeovers, which the oldest may not have received yet.
+     * Send the history to new members, which need it because they often replace a crashed
+     * member and take over its children. The oldest member sends all of it. Each other
+     * one sends its own takeovers, which the oldest may not have received yet.
      */
     void membersChanged() {
         this.informed.removeIf((id) -> !this.member.membership().isPresent(id));
@@ -188,7 +190,7 @@ final class CrashHistory {
                                 entry.lost(), entry.taker(), entry.survivedMillis(),
                                 Duration.between(entry.at(), this.member.now()).toMillis())));
                 all.removeIf((takeover) -> !this.member.isOldest() && !takeover.taker().equals(this.member.self()));
-send(other, all);
+                send(other, all);
             }
         }
     }

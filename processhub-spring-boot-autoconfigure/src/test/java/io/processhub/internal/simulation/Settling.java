@@ -165,14 +165,14 @@ final class Settling {
     }
 
     /** Compare the members at a time when no update is in flight. */
-private void audit() {
-this.setup.exhaustEpochs(false);
-this.simulation.network().calm();
-this.simulation.run(CALM);
-this.audit.compareAll();
-}
+    private void audit() {
+        this.setup.exhaustEpochs(false);
+        this.simulation.network().calm();
+        this.simulation.run(CALM);
+        this.audit.compareAll();
+    }
 
-private void awaitConvergence() {
+    private void awaitConvergence() {
         Instant begin = this.scheduler.now();
         do {
             releaseQuarantined();

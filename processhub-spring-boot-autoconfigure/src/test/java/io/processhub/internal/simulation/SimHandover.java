@@ -49,9 +49,9 @@ final class SimHandover {
         this.scheduler.after(this.scheduler.millis(0, 50), () -> {
             if (this.children.isCurrent(child) && child.isFreezing() != deferred) {
                 // A child that defers has not frozen, and may have been stopped since.
-if (!deferred) {
-child.thaw();
-}
+                if (!deferred) {
+                    child.thaw();
+                }
                 this.node.signal(new CoordinatorInput.MoveRejected(child.key(), child.startEpoch(), child.incarnation(),
                         deferred, "not now"));
             }

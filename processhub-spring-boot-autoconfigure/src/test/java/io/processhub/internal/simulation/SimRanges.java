@@ -81,9 +81,12 @@ final class SimRanges {
                                 .forEach(this.abandoned::add);
                         }
                         for (ChildKey entity : this.entities) {
-if (EntityRanges.of(entity).equals(child.key()) && (!this.abandoned.contains(entity) || this.node.active().containsKey(entity))) {
-throw new AssertionError(entity + " is active on " + this.node.name() + " under " + child.key() + ", which has ended");
-}}
+                            if (EntityRanges.of(entity).equals(child.key())
+                                    && (!this.abandoned.contains(entity) || this.node.active().containsKey(entity))) {
+                                throw new AssertionError(entity + " is active on " + this.node.name() + " under "
+                                        + child.key() + ", which has ended");
+                            }
+                        }
                         this.node.children().exit(child, exited.reason());
                     }
                     else {
@@ -134,8 +137,8 @@ throw new AssertionError(entity + " is active on " + this.node.name() + " under 
      */
     boolean intercept(Effect effect) {
         if (effect instanceof Effect.StartChild(ChildSpec spec, Claim claim, long _, boolean _, long _)
-                && EntityKeys.isEntity(spec.key())
-                && (running(EntityRanges.of(spec.key())) != null || hosts(spec.key()) || !this.rules.mayRunAlone(spec.key()))) {
+                && EntityKeys.isEntity(spec.key()) && (running(EntityRanges.of(spec.key())) != null || hosts(spec.key())
+                        || !this.rules.mayRunAlone(spec.key()))) {
             this.node.later(Duration.ZERO,
                     () -> this.node.signalCoordinator(new CoordinatorInput.ChildExited(spec.key(), claim.epoch(),
                             claim.incarnation(), new ExitReason.Completed())));

@@ -25,6 +25,7 @@ import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -52,6 +53,8 @@ final class CombinationRun {
     private final String method = script(this::method);
 
     private final String continuation = script(this::continuation);
+
+    private volatile Accounts.@Nullable Bean killed;
 
     CombinationRun(AccountCluster cluster, Combination plan) {
         this.cluster = cluster;
@@ -131,6 +134,8 @@ final class CombinationRun {
     }
 
     private void pass(Accounts.Bean account, Point point) throws Refused {
+        // A killed JVM would not run Spring's retries.
+        Assert.state(!account.equals(this.killed), "killed");
         if (point != this.plan.point() || this.struck.getAndSet(true)) {
             return;
         }
@@ -145,6 +150,7 @@ final class CombinationRun {
                             Thread::startVirtualThread)
                     .join();
             case KILLED -> {
+                this.killed = account;
                 TestMember holder = this.cluster.kit().awaitRunning(id);
                 this.faultApplied.completeAsync(() -> {
                     this.cluster.kit().kill(holder);

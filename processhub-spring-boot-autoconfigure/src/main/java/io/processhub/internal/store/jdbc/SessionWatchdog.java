@@ -149,7 +149,8 @@ final class SessionWatchdog {
         String before = this.galeraCluster;
         String cluster = (session.dialect().isMySqlFamily() && (before != null || !current.equals(this.server)))
                 ? DatabaseIdentity.galeraClusterOf(session.connection()) : null;
-        boolean elsewhere = this.moved || (this.server != null && !current.equals(this.server)) || (before != null && hasTransactionsBeside(current));
+        boolean elsewhere = this.moved || (this.server != null && !current.equals(this.server))
+                || (before != null && hasTransactionsBeside(current));
         boolean takenOver = elsewhere && (cluster == null || !cluster.equals(before));
         this.moved = elsewhere && !takenOver;
         this.server = current;
@@ -158,12 +159,13 @@ final class SessionWatchdog {
     }
 
     /** The hub may have moved to another node before it first recorded its server. */
-private boolean hasTransactionsBeside(String server) {
-return this.watches.stream().map((watch) -> this.sessions.get(watch.physical))
-.anyMatch((session) -> session != null && !session.server().equals(server));
-}
+    private boolean hasTransactionsBeside(String server) {
+        return this.watches.stream()
+            .map((watch) -> this.sessions.get(watch.physical))
+            .anyMatch((session) -> session != null && !session.server().equals(server));
+    }
 
-/**
+    /**
      * Abort a connection whose session the server lacks.
      * @param idle whether each of the server's sessions is outside a transaction
      */
