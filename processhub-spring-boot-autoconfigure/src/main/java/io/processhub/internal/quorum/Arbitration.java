@@ -136,6 +136,11 @@ final class Arbitration implements VoterSetManager {
         return this.voting.isEstablished() && this.selector.hasLostVoter();
     }
 
+    /** Return whether the next voter set depends on outstanding votes. */
+    boolean awaitsVotes() {
+        return hasLostVoter() || this.selector.isPreparingRemoval();
+    }
+
     @Override
     public boolean isRemoved() {
         return this.evictions.isRemoved();

@@ -17,6 +17,7 @@ import io.processhub.MemberId;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the next voter set when an arbiter is used: the members that are connected and
@@ -84,6 +85,9 @@ final class LiveVoterSelector {
 
     private Instant confirmedByOtherAt = Instant.MIN;
 
+    /** When this member asked all voters to respond, in order to remove a leaving one. */
+    private @Nullable Instant removalPreparedAt;
+
     /**
      * Create a selector.
      * @param arbitration a callback that calls {@link #next} again
@@ -143,6 +147,9 @@ final class LiveVoterSelector {
                 joiningMembers(present).forEach((newcomer) -> chosen.put(newcomer, next));
             }
             removeLeaving(chosen);
+        }
+        if (voters.keySet().stream().noneMatch(this::isLeaving)) {
+            this.removalPreparedAt = null;
         }
         scheduleCheck(chosen.keySet());
         return chosen;
@@ -331,9 +338,25 @@ final class LiveVoterSelector {
             .stream()
             .anyMatch((voter) -> !isLeaving(voter.getKey()) && (voter.getKey().equals(this.member.self())
                     || this.lease.hasConfirmed(voter.getKey(), voter.getValue())));
-        if (known) {
+        if (known && chosen.keySet().stream().anyMatch(this::isLeaving) && haveAllResponded()) {
             chosen.keySet().removeIf(this::isLeaving);
         }
+    }
+
+    /**
+     * Only a voter can renew its lease by a commit, so a leaving member's children would
+     * be suspended if it were removed while a voter is silent.
+     */
+    private boolean haveAllResponded() {
+        if (this.removalPreparedAt == null) {
+            this.removalPreparedAt = this.member.now();
+            this.lease.renewSoon();
+        }
+        return this.lease.isConfirmedSince(this.removalPreparedAt);
+    }
+
+    boolean isPreparingRemoval() {
+        return this.removalPreparedAt != null;
     }
 
 }

@@ -144,7 +144,7 @@ public final class QuorumProtocol {
             case VotingMessage.LeaseResponse answer -> {
                 this.voterSetManager.observeBallot(answer.status().promised());
                 this.lease.receive(answer);
-                if (this.voterSetManager instanceof Arbitration arbitration && arbitration.hasLostVoter()) {
+                if (this.voterSetManager instanceof Arbitration arbitration && arbitration.awaitsVotes()) {
                     arbitration.check();
                 }
             }

@@ -146,6 +146,10 @@ enum Mutant {
     /** A child stops for a move although a voter is silent. */
     MOVE_IGNORES_SILENCE(ScriptedScenario.MEMBER_LEAVES_DURING_SILENCE, "VoterCheck", Change.YES, "haveAllResponded"),
 
+    /** A leaving member loses its vote although a voter is silent. */
+    REMOVAL_IGNORES_SILENCE(ScriptedScenario.MEMBER_LEAVES_DURING_SILENCE_OF_THE_YOUNGEST, "LiveVoterSelector",
+            Change.YES, "haveAllResponded"),
+
     /** A member blames the others for its own pause. */
     OWN_PAUSE_COUNTED(ScriptedScenario.ALL_MEMBERS_PAUSED, "OwnPauses", Change.NO, "observe"),
 

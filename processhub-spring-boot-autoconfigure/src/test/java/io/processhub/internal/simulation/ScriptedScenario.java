@@ -192,6 +192,10 @@ enum ScriptedScenario {
     MEMBER_LEAVES_DURING_SILENCE(new DatabaseArbiter(Duration.ofMinutes(2)),
             SlowMemberScenarios::memberLeavesDuringSilence),
 
+    /** The same, while the member that manages the voter set responds. */
+    MEMBER_LEAVES_DURING_SILENCE_OF_THE_YOUNGEST(new DatabaseArbiter(Duration.ofMinutes(2)),
+            SlowMemberScenarios::memberLeavesDuringSilenceOfTheYoungest),
+
     /** The member that resumes first must not evict the others. */
     ALL_MEMBERS_PAUSED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::allMembersPaused),
 

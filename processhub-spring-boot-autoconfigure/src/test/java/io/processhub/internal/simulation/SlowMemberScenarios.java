@@ -171,11 +171,19 @@ final class SlowMemberScenarios {
     }
 
     static void memberLeavesDuringSilence(ScenarioCluster stage) {
-        ChildKey key = run(stage, stage.a(), stage.c());
-        stage.b().pause(Duration.ofSeconds(9));
+        leaveDuringSilence(stage, stage.b(), stage.c());
+    }
+
+    static void memberLeavesDuringSilenceOfTheYoungest(ScenarioCluster stage) {
+        leaveDuringSilence(stage, stage.c(), stage.b());
+    }
+
+    private static void leaveDuringSilence(ScenarioCluster stage, SimNode silent, SimNode next) {
+        ChildKey key = run(stage, stage.a(), next);
+        silent.pause(Duration.ofSeconds(9));
         stage.a().drain();
         assertThat(stage.advanceUntil(8900, () -> !stage.a().active().containsKey(key))).as("waited").isFalse();
-        stage.awaitActive(key, stage.c());
+        stage.awaitActive(key, next);
     }
 
     static void allMembersPaused(ScenarioCluster stage) {
