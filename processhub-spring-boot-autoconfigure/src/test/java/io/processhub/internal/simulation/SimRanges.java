@@ -83,7 +83,7 @@ final class SimRanges {
                         for (ChildKey entity : this.entities) {
                             if (EntityRanges.of(entity).equals(child.key())
                                     && (!this.abandoned.contains(entity) || this.node.active().containsKey(entity))) {
-                                throw new AssertionError(entity + " is active on " + this.node.name() + " under "
+                                throw new AssertionError(entity + " on " + this.node.name() + " is active under "
                                         + child.key() + ", which has ended");
                             }
                         }

@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.processhub.CallOptions;
+import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Quorum;
 import io.processhub.support.Counters.CounterApi;
@@ -33,7 +34,12 @@ abstract class DiscoveryContract {
             Runnable start = () -> hubs.add(cluster.startHub(Worker.class));
             Race.run(start, start);
             await().until(() -> hubs.stream().allMatch((hub) -> hub.quorum().equals(new Quorum(true, 2, 2))));
+            // A voter may still be cordoned in the other's view, and would take the range
+            // later.
+            await()
+                .until(() -> hubs.stream().allMatch((hub) -> hub.members().stream().filter(Member::isUp).count() == 2));
             assertThat(hubs.getFirst().entity(CounterApi.class, "a").add(1)).isOne();
+            long epoch = hubs.getFirst().find("@entity/counter/a").orElseThrow().epoch();
 
             // The backup lists only members that ended months ago, and no voters.
             jdbc.update("delete from FOUND_MEMBER");
@@ -41,7 +47,6 @@ abstract class DiscoveryContract {
             jdbc.update("insert into FOUND_MEMBER values " + IntStream.range(0, 200)
                 .mapToObj((i) -> "('old-" + i + "', 'hub-default', '127.0.0.1:1', 'node', false, '', 1)")
                 .collect(Collectors.joining(",")));
-            long epoch = hubs.getFirst().find("@entity/counter/a").orElseThrow().epoch();
             ProcessHubTemplate third = cluster.startHub(Web.class);
 
             await().until(() -> third.quorum().equals(new Quorum(true, 3, 3)));
