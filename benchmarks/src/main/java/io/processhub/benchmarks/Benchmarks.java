@@ -65,6 +65,7 @@ public final class Benchmarks {
         String[] given = Arrays.copyOfRange(args, 1, args.length);
         Map<String, String> all = new HashMap<>();
         kinds.forEach((kind) -> all.putAll(kind.defaults()));
+        all.keySet().removeAll(Options.COMMON.keySet());
         Options common = Options.of(given, all);
         Report report = Report.in(Path.of(common.text("out")), Boolean.parseBoolean(common.text("add")));
         for (Kind kind : kinds) {

@@ -7,7 +7,7 @@ import java.util.Map;
 /** Command-line options of the form {@code name=value}, with defaults. */
 public final class Options {
 
-    private static final Map<String, String> COMMON = Map.of("runs", "5", "out", "target/results", "add", "false");
+    static final Map<String, String> COMMON = Map.of("runs", "5", "out", "target/results", "add", "false");
 
     private final Map<String, String> values;
 
