@@ -107,6 +107,26 @@ class RejectedBackupsClusterTest {
         }
     }
 
+    /** Hazelcast would skip the remaining maps of a partition in which one is loading. */
+    @Test
+    void mergeThatBeginsDuringTheInitialLoadLosesNoState() {
+        try (HazelcastMembers members = HazelcastMembers.onMockNetwork(2)) {
+            HazelcastInstance one = members.start(durable(HazelcastConfigs.of(members.settings)));
+            HazelcastInstance other = members.start(durable(HazelcastConfigs.of(members.settings)));
+            members.split(one, other);
+            List<HazelcastStateStore> stores = IntStream.range(0, 10)
+                .mapToObj((i) -> new HazelcastStateStore(members.get(i % 2), "memory" + i, TestApplications.LONG))
+                .toList();
+            stores.forEach((store) -> forAll((claim) -> store.save(claim, 1, new byte[] { 42 })));
+            members.all().forEach(RejectedBackupsClusterTest::beginKeyLoad);
+            members.merge(one, other);
+            finishKeyLoad();
+            await().untilAsserted(() -> assertThat(
+                    IntStream.range(0, 10).map((i) -> one.getMap(HazelcastStateStore.name("memory" + i)).size()))
+                .containsOnly(CLAIMS.size()));
+        }
+    }
+
     @Test
     void writesAreConfirmedAgainAfterTheBackupHasFailedOrCrashed() {
         try (HazelcastMembers members = new HazelcastMembers(2,
