@@ -17,7 +17,6 @@ import io.processhub.MemberId;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Selects the next voter set when an arbiter is used: the members that are connected and
@@ -85,8 +84,7 @@ final class LiveVoterSelector {
 
     private Instant confirmedByOtherAt = Instant.MIN;
 
-    /** When this member asked all voters to respond, in order to remove a leaving one. */
-    private @Nullable Instant removalPreparedAt;
+    private final VoterCheck beforeRemoval;
 
     /**
      * Create a selector.
@@ -100,6 +98,7 @@ final class LiveVoterSelector {
         this.lease = lease;
         this.table = table;
         this.arbitration = arbitration;
+        this.beforeRemoval = new VoterCheck(member, voting, lease);
         this.timeout = times.removalTimeout();
         this.minorityTimeout = this.timeout.plus(times.contactInterval()).plus(times.percent(30));
         this.recently = this.timeout.dividedBy(2);
@@ -149,7 +148,7 @@ final class LiveVoterSelector {
             removeLeaving(chosen);
         }
         if (voters.keySet().stream().noneMatch(this::isLeaving)) {
-            this.removalPreparedAt = null;
+            this.beforeRemoval.cancel();
         }
         scheduleCheck(chosen.keySet());
         return chosen;
@@ -338,25 +337,17 @@ final class LiveVoterSelector {
             .stream()
             .anyMatch((voter) -> !isLeaving(voter.getKey()) && (voter.getKey().equals(this.member.self())
                     || this.lease.hasConfirmed(voter.getKey(), voter.getValue())));
-        if (known && chosen.keySet().stream().anyMatch(this::isLeaving) && haveAllResponded()) {
+        if (known && chosen.keySet().stream().anyMatch(this::isLeaving) && mayRemove()) {
             chosen.keySet().removeIf(this::isLeaving);
         }
     }
 
-    /**
-     * Only a voter can renew its lease by a commit, so a leaving member's children would
-     * be suspended if it were removed while a voter is silent.
-     */
-    private boolean haveAllResponded() {
-        if (this.removalPreparedAt == null) {
-            this.removalPreparedAt = this.member.now();
-            this.lease.renewSoon();
-        }
-        return this.lease.isConfirmedSince(this.removalPreparedAt);
+    private boolean mayRemove() {
+        return this.beforeRemoval.haveAllResponded();
     }
 
     boolean isPreparingRemoval() {
-        return this.removalPreparedAt != null;
+        return this.beforeRemoval.isWaiting();
     }
 
 }

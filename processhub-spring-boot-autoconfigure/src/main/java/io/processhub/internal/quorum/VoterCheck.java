@@ -7,9 +7,10 @@ import io.processhub.internal.protocol.LocalMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that every voter responds before a child stops for a move. Under an arbiter, the
- * target member needs all votes, so the child would be down for as long as a voter is
- * silent.
+ * Checks that every voter responds before a step that makes children depend on all votes.
+ * Under an arbiter, those are a move, whose target needs them, and the removal of a
+ * leaving voter, which can then no longer renew its lease by a commit. The children would
+ * be down for as long as a voter is silent.
  */
 public final class VoterCheck {
 
@@ -27,9 +28,13 @@ public final class VoterCheck {
     private Instant validUntil = Instant.MIN;
 
     public VoterCheck(LocalMember member, QuorumProtocol quorum) {
+        this(member, quorum.voting(), quorum.lease());
+    }
+
+    VoterCheck(LocalMember member, Voting voting, Lease lease) {
         this.member = member;
-        this.voting = quorum.voting();
-        this.lease = quorum.lease();
+        this.voting = voting;
+        this.lease = lease;
     }
 
     /**
@@ -51,6 +56,10 @@ public final class VoterCheck {
         this.requestedAt = null;
         this.validUntil = now.plus(VALIDITY);
         return true;
+    }
+
+    boolean isWaiting() {
+        return this.requestedAt != null;
     }
 
     /** Ignore the responses to the current request, which would be outdated later. */

@@ -148,7 +148,7 @@ enum Mutant {
 
     /** A leaving member loses its vote although a voter is silent. */
     REMOVAL_IGNORES_SILENCE(ScriptedScenario.MEMBER_LEAVES_DURING_SILENCE_OF_THE_YOUNGEST, "LiveVoterSelector",
-            Change.YES, "haveAllResponded"),
+            Change.YES, "mayRemove"),
 
     /** A member blames the others for its own pause. */
     OWN_PAUSE_COUNTED(ScriptedScenario.ALL_MEMBERS_PAUSED, "OwnPauses", Change.NO, "observe"),
