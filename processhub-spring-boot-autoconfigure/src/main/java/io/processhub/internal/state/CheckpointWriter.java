@@ -45,6 +45,8 @@ public final class CheckpointWriter {
 
     private volatile Lineage lineage = Lineage.UNKNOWN;
 
+    private StateCopy.Write loaded = StateCopy.Write.NONE;
+
     private volatile BooleanSupplier allowed = () -> false;
 
     private volatile LongConsumer onSuperseded = (epoch) -> {
@@ -151,6 +153,7 @@ public final class CheckpointWriter {
     synchronized void opened(StateCopy entry) {
         if (this.newest == null && this.writtenVersion <= entry.version()) {
             this.lineage = entry.lineage();
+            this.loaded = entry.last();
             setWritten(entry.bytes());
             this.writtenVersion = entry.version();
         }
@@ -196,7 +199,7 @@ public final class CheckpointWriter {
         synchronized (this) {
             known = this.written;
             knownVersion = this.writtenVersion;
-            writer = this.claim.with(this.lineage);
+            writer = this.claim.continuing(this.lineage, this.loaded);
         }
         return check().thenCompose((entry) -> {
             long epoch = this.claim.epoch();
@@ -474,7 +477,7 @@ public final class CheckpointWriter {
         Attempt attempt;
         StateClaim writer;
         synchronized (this) {
-            writer = this.claim.with(this.lineage);
+            writer = this.claim.continuing(this.lineage, this.loaded);
             if (this.inDoubt != null) {
                 attempt = this.inDoubt;
             }

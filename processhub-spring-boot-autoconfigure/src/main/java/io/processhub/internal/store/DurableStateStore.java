@@ -91,7 +91,7 @@ public final class DurableStateStore implements StateStore, StateQueries {
                 : CompletableFuture.completedFuture(false);
         long version = entry.version() + 1;
         return stored.thenCompose((exists) -> exists ? CompletableFuture.allOf()
-                : confirm(claim.with(entry.lineage()), version, pointer).thenAccept((stamp) -> {
+                : confirm(claim.continuing(entry.lineage(), entry.last()), version, pointer).thenAccept((stamp) -> {
                     if (!stamp.equals(new Stamp(claim.epoch(), version))) {
                         throw new IllegalStateException("Another instance changed the state while it was being opened");
                     }
@@ -160,10 +160,9 @@ public final class DurableStateStore implements StateStore, StateQueries {
         // Write to the map before the database. The map rejects writes from outdated
         // claims, and the child's next member reads the state from the map.
         return this.memory.confirm(claim, version, bytes)
-            .thenCompose((stamp) -> stamp.equals(new Stamp(claim.epoch(), version)) ? this.commitQueue
-                .send(new StateCommand.Save(claim.key(),
-                        new StoredState(claim.startId(), claim.epoch(), version, bytes)))
-                .thenApply((_) -> stamp) : CompletableFuture.completedFuture(stamp));
+            .thenCompose((stamp) -> stamp.equals(new Stamp(claim.epoch(), version))
+                    ? this.commitQueue.send(new StateCommand.Save(claim, version, bytes)).thenApply((_) -> stamp)
+                    : CompletableFuture.completedFuture(stamp));
     }
 
     @Override

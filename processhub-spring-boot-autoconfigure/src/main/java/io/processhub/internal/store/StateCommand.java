@@ -34,11 +34,18 @@ public sealed interface StateCommand extends StateQueue.Command {
     /**
      * Writes a state unless the stored one is at least as new. Returns the resulting
      * epoch and version.
+     *
+     * @param loaded see {@link StateClaim#loaded()}
      */
-    record Save(ChildKey key, StoredState state, Lineage lineage) implements StateCommand {
+    record Save(ChildKey key, StoredState state, Lineage lineage, StateCopy.Write loaded) implements StateCommand {
 
         public Save(ChildKey key, StoredState state) {
-            this(key, state, Lineage.UNKNOWN);
+            this(key, state, Lineage.UNKNOWN, StateCopy.Write.NONE);
+        }
+
+        public Save(StateClaim claim, long version, byte[] bytes) {
+            this(claim.key(), new StoredState(claim.startId(), claim.epoch(), version, bytes), claim.lineage(),
+                    claim.loaded());
         }
 
         @Override

@@ -32,7 +32,7 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
     /** Identifies a write. */
     public record Write(long epoch, int member, long version) {
 
-        static final Write NONE = new Write(0, 0, 0);
+        public static final Write NONE = new Write(0, 0, 0);
 
         boolean includes(Write other) {
             return this.epoch == other.epoch && (this.member == other.member || other.member == 0)
@@ -56,6 +56,17 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
                 Write.NONE, false, List.of());
     }
 
+    /**
+     * Return the entry for a write. It names the state that its instance has loaded, so
+     * that a merge reports no conflict with a copy of that state.
+     */
+    private static StateCopy writtenBy(StateCommand.Save save) {
+        StoredState state = save.state();
+        Write last = (state.version() == save.loaded().version()) ? save.loaded() : Write.NONE;
+        return new StateCopy(state.startId(), state.epoch(), state.version(), state.bytes(), save.lineage(), last,
+                save.loaded(), false, List.of());
+    }
+
     public StoredState state() {
         return new StoredState(this.startId, this.epoch, this.version, this.bytes);
     }
@@ -73,7 +84,7 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
             case StateCommand.Open open ->
                 (current != null) ? current.open(open.claim()) : of(open.apply(null), open.claim().lineage());
             case StateCommand.Save save -> {
-                StateCopy written = of(save.state(), save.lineage());
+                StateCopy written = writtenBy(save);
                 yield (current != null) ? current.write(written) : written;
             }
             case StateCommand.Forget forget -> (current == null || current.isRemovedBy(forget)) ? null
@@ -83,8 +94,9 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
 
     /** Return the part of this entry that the sender of a command needs. */
     public StateCopy responseTo(StateCommand command, @Nullable StateCopy before) {
-        return new StateCopy(this.startId, this.epoch, this.version,
-                (command instanceof StateCommand.Open) ? this.bytes : null, this.lineage, Write.NONE, Write.NONE,
+        boolean open = command instanceof StateCommand.Open;
+        return new StateCopy(this.startId, this.epoch, this.version, open ? this.bytes : null, this.lineage,
+                open ? this.last : Write.NONE, Write.NONE,
                 before != null && (before.discarded && !this.discarded
                         || command instanceof StateCommand.Open(StateClaim claim) && !claim.onlyStart()
                                 && !claim.lineage().resumed() && replacedWithoutStop(before)),

@@ -16,6 +16,7 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateCopy;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
@@ -187,7 +188,7 @@ final class SimChildren {
                     new Lineage(this.scheduler.now().toEpochMilli(), 0, this.node.name().hashCode(), 1,
                             this.simulation.setup().isQuorate())
                         .startedAs(child.isResumed(), child.stoppedAt()),
-                    this.simulation.childTable() != null));
+                    this.simulation.childTable() != null, StateCopy.Write.NONE));
         child.writeWith(writer);
         boolean oneStart = this.simulation.setup().isQuorate() || this.simulation.childTable() != null;
         if (oneStart && writer.inherited()) {

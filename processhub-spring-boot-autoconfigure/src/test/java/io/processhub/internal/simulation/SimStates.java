@@ -33,9 +33,6 @@ final class SimStates {
     /** The children that still ran twice when the last partition began. */
     private List<ChildKey> contested = List.of();
 
-    /** The epoch of each instance that has written to a side without its entry. */
-    private final Map<ChildKey, Long> recreated = new TreeMap<>();
-
     private boolean partitioned;
 
     /** An instance's access to its entry. */
@@ -56,7 +53,7 @@ final class SimStates {
 
         private Writer(StateClaim claim, StateCopy opened, boolean otherStart) {
             this.inherited = otherStart && opened.startId() == claim.startId() && opened.hasContent();
-            this.claim = claim.with(opened.lineage());
+            this.claim = claim.continuing(opened.lineage(), opened.last());
             this.value = (opened.startId() == claim.startId()) ? Value.of(opened) : Value.EMPTY;
             this.version = opened.version();
             this.reportedLoss = opened.discarded();
@@ -114,14 +111,9 @@ final class SimStates {
             return false;
         }
         StateClaim claim = writer.claim;
-        if (!this.entries.containsKey(claim.key())) {
-            this.recreated.put(claim.key(), claim.epoch());
-        }
         writer.value = new Value(count,
                 writer.value.writes() + Integer.toString(now.hashCode() + claim.lineage().opener(), 36) + ",");
-        StateCopy after = apply(new StateCommand.Save(claim.key(),
-                new StoredState(claim.startId(), claim.epoch(), ++writer.version, writer.value.bytes()),
-                claim.lineage()));
+        StateCopy after = apply(new StateCommand.Save(claim, ++writer.version, writer.value.bytes()));
         writer.fenced = after.epoch() != claim.epoch() || after.version() != writer.version;
         return !writer.fenced;
     }
@@ -171,7 +163,7 @@ final class SimStates {
                         "a merge discarded writes of " + key + " silently: " + mine + " and " + theirs);
             }
             if (bug == null && merged.discarded() && !mine.discarded() && !theirs.discarded() && includes(merged, mine)
-                    && includes(merged, theirs) && !hidesOrigin(key, theirs) && !other.hidesOrigin(key, mine)) {
+                    && includes(merged, theirs)) {
                 throw new AssertionError(
                         "a merge reported a loss of " + key + " that did not happen: " + mine + " and " + theirs);
             }
@@ -180,17 +172,7 @@ final class SimStates {
         // A stop and a new start on either side have ended the earlier state.
         this.beforePartition.keySet().retainAll(other.beforePartition.keySet());
         this.partitioned = false;
-        this.recreated.clear();
         this.entries.forEach(this::check);
-    }
-
-    /**
-     * Return whether this side cannot know that its state continues the other's. A write
-     * does not name the earlier instance whose state it continues.
-     */
-    private boolean hidesOrigin(ChildKey key, StateCopy theirs) {
-        long epoch = this.recreated.getOrDefault(key, 0L);
-        return theirs.last().epoch() < epoch && theirs.epoch() != epoch;
     }
 
     private static MergingValue<Object> merging(StateCopy copy) {

@@ -23,9 +23,11 @@ class StateCopyTest {
 
     /** Return the next write of the instance that has opened an entry. */
     private static StateCommand next(StateCopy entry, int value) {
-        return new StateCommand.Save(KEY,
-                new StoredState(entry.startId(), entry.epoch(), entry.version() + 1, new byte[] { (byte) value }),
-                entry.lineage());
+        return new StateCommand.Save(claimOf(entry), entry.version() + 1, new byte[] { (byte) value });
+    }
+
+    private static StateClaim claimOf(StateCopy entry) {
+        return new StateClaim(KEY, entry.startId(), entry.epoch()).continuing(entry.lineage(), entry.last());
     }
 
     private static StateCopy write(StateCopy entry, int... values) {
@@ -37,9 +39,8 @@ class StateCopyTest {
     }
 
     private static StateCopy delete(StateCopy entry, long now) {
-        return StateCopy.apply(new StateCommand.Save(KEY,
-                new StoredState(0, entry.epoch(), entry.version() + 1, StateEnvelope.decode(null).encode()),
-                entry.lineage().deleted(now)), entry);
+        return StateCopy.apply(new StateCommand.Save(claimOf(entry).with(entry.lineage().deleted(now)),
+                entry.version() + 1, StateEnvelope.decode(null).encode()), entry);
     }
 
     private static StateCopy merge(StateCopy one, StateCopy other) {
@@ -67,6 +68,18 @@ class StateCopyTest {
         assertThat(merged.bytes()).containsExactly(43);
         assertThat(merged.epoch()).isEqualTo(5);
         assertThat(merged.discarded()).isFalse();
+    }
+
+    @Test
+    void entryThatAWriteHasRecreatedHasNoConflictWithTheStateThatItContinues() {
+        StateCopy moved = open(this.real, 6, 200, 2, false);
+        StateCopy reopened = open(moved, 7, 300, 3, false);
+        StateCopy changed = StateCopy.apply(next(moved, 43), null);
+        StateCopy restored = StateCopy.apply(new StateCommand.Save(claimOf(moved), moved.version(), moved.bytes()),
+                null);
+        assertThat(merge(changed, reopened).discarded()).isFalse();
+        assertThat(merge(restored, write(reopened, 44)).discarded()).isFalse();
+        assertThat(merge(changed, write(reopened, 44)).discarded()).isTrue();
     }
 
     @Test

@@ -175,8 +175,7 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
     }
 
     private CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes, boolean strict) {
-        StoredState state = new StoredState(claim.startId(), claim.epoch(), version, bytes);
-        return submit(new StateCommand.Save(claim.key(), state, claim.lineage()), strict, (after) -> {
+        return submit(new StateCommand.Save(claim, version, bytes), strict, (after) -> {
             StateCopy there = Objects.requireNonNull(after);
             return new Stamp(there.epoch(), there.version());
         });
