@@ -28,18 +28,25 @@ public final class DeliveryRules {
         page.stream()
             .sorted(Comparator.comparingLong(StoredMessage::dueAt))
             .forEach((message) -> ((message.dueAt() == 0) ? prompt : delayed).add(message));
+        // An unread message without a delay may precede the rows from this one on.
+        int unread = (prompt.size() < limit) ? page.size() : page.indexOf(prompt.getLast());
         List<StoredMessage> ordered = new ArrayList<>();
         while (ordered.size() < Math.min(limit, page.size())) {
-            boolean promptFirst = delayed.isEmpty()
-                    || !prompt.isEmpty() && precedes(prompt.getFirst(), delayed.getFirst(), page);
-            ordered.add((promptFirst ? prompt : delayed).remove());
+            StoredMessage next = delayed.stream()
+                .filter((due) -> prompt.isEmpty() || due.dueAt() < prompt.getFirst().sentAt()
+                        && page.indexOf(due) < unread && prompt.stream().noneMatch((own) -> precedes(own, due, page)))
+                .findFirst()
+                .orElseGet(prompt::getFirst);
+            ((next.dueAt() == 0) ? prompt : delayed).remove(next);
+            ordered.add(next);
         }
         return ordered;
     }
 
-    /** Rows are not in the order of their times, because transactions take time. */
+    /** Only the rows of one sender are in the order of their times. */
     private static boolean precedes(StoredMessage prompt, StoredMessage delayed, List<StoredMessage> page) {
-        return prompt.sentAt() <= delayed.dueAt() || page.indexOf(prompt) < page.indexOf(delayed);
+        return prompt.sender().equals(delayed.sender())
+                && (prompt.sentAt() <= delayed.dueAt() || page.indexOf(prompt) < page.indexOf(delayed));
     }
 
     /** Return the changes that make a message a dead letter and send its compensation. */

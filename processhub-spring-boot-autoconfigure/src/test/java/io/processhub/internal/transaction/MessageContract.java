@@ -419,6 +419,25 @@ abstract class MessageContract {
         paused.assertState(1L, 2L, 3L);
     }
 
+    /** An overdue message gets a late row from a slow commit or an operator's retry. */
+    @Test
+    void dueMessageStaysAheadOfItsSendersLaterPlainOne() {
+        Handle paused = this.cluster.create("ordinary");
+        this.hub.pause(paused.id()).join();
+        long now = this.cluster.clock().millis();
+        this.hub.send(paused.message((a) -> a.add(1)).after(Duration.ofSeconds(1)));
+        this.cluster.clock().advance(Duration.ofSeconds(2));
+        this.hub.send(paused.message((a) -> a.add(2)));
+        for (int i = 0; i < 40; i++) {
+            StoredMessage other = unannounced(paused, now, script(Object::toString));
+            database().commitMessages(List.of(new MessageChange.Send(new StoredMessage(other.id(), other.id(), "other",
+                    other.call(), null, "{}", now, now + 1, other.status(), 0, null))));
+        }
+        this.hub.resume(paused.id()).join();
+        drain(paused);
+        paused.assertState(1L, 2L);
+    }
+
     @Test
     void deletionRemovesAnEntitysOwnTimers() throws Refused {
         this.receiver.call().plain(script((a) -> a.hub().send(deposit(-1).after(Duration.ofSeconds(5)))));
