@@ -194,7 +194,8 @@ final class SimStates {
         // A partition that follows a merge before its losing instance has stopped can
         // reverse that decision, which must be reported.
         if (before != null && (before.startId() != entry.startId()
-                || entry.discarded() && (before.discarded() || this.contested.contains(key)))) {
+                || entry.discarded()
+                && (before.discarded() || before.lineage().opener() == 0 || this.contested.contains(key)))) {
             this.beforePartition.remove(key);
         }
         else if (before != null && !this.partitioned && !includes(entry, before)) {
