@@ -186,7 +186,7 @@ public final class HazelcastConfigs {
             ShutdownFlush last = new ShutdownFlush(ShutdownFlush.DEFAULT_TIMEOUT);
             config.addListenerConfig(new ListenerConfig(last));
             config.addMapConfig(map.setMapStoreConfig(new MapStoreConfig().setEnabled(true)
-                .setImplementation(new StateMapStore(states, last))
+                .setImplementation(new StateMapStore(states, last, delay.toSeconds() == 0))
                 .setWriteDelaySeconds((int) delay.toSeconds())
                 .setWriteBatchSize(STATES_AT_ONCE)
                 .setOffload(true)));

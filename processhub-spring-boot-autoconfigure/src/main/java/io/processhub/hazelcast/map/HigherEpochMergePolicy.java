@@ -22,7 +22,7 @@ public final class HigherEpochMergePolicy
         RegistryBucket ours = bucket(existing);
         RegistryBucket theirs = bucket(merging);
         if (ours == null || theirs == null) {
-            return (ours == null) ? theirs : ours;
+            return (theirs != null) ? theirs.asMerged() : ours;
         }
         return ours.mergedWith(theirs);
     }

@@ -22,9 +22,9 @@ public final class NewerStateMergePolicy
         StateEntry ours = entry(existing);
         StateEntry theirs = entry(merging);
         if (ours == null || theirs == null) {
-            return (ours == null) ? theirs : ours;
+            return (theirs != null) ? StateEntry.merged(theirs.copy()) : ours;
         }
-        return new StateEntry(ours.copy().merge(theirs.copy()));
+        return StateEntry.merged(ours.copy().merge(theirs.copy()));
     }
 
     private static @Nullable StateEntry entry(@Nullable MergingValue<Object> value) {

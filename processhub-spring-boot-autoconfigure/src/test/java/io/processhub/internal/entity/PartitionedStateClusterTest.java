@@ -32,9 +32,11 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.internal.autoconfigure.HazelcastConfiguration;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateClaim;
+import io.processhub.support.H2Databases;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
@@ -44,10 +46,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -185,6 +190,33 @@ class PartitionedStateClusterTest {
                 .purgeDeletions(Instant.now().plusSeconds(60)));
         assertThat(entries.size()).as("only the entity that was created again").isOne();
         assertThat(till(1, "memory-0").cents()).isOne();
+    }
+
+    /** Hazelcast abandons the remaining maps if a write to the database fails. */
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    @Tag("extended")
+    void writeThatTheDatabaseRejectsDoesNotEndAMerge(boolean rejectsStates) {
+        this.cluster.properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
+                "processhub.durability.checkpoint-delay=0s");
+        start("running", "memory");
+        this.cluster.split(member(2));
+        List<String> durable = List.copyOf(this.ids.subList(0, 40));
+        this.ids.removeAll(durable);
+        this.ids.retainAll(withBalance(2, 100));
+        this.ids.forEach((id) -> till(2, id).add(100));
+        if (rejectsStates) {
+            member(0).bean(JdbcTemplate.class).execute("alter table PROCESSHUB_STATE add check (epoch < 0) nocheck");
+        }
+        else {
+            durable.forEach((id) -> member(0).hub().stop(id).join().orThrow());
+        }
+        // Otherwise the running instances would write their states again.
+        this.ids.forEach((id) -> member(2).hub().stop(EntityKeys.of("memory", id).value()).join().orThrow());
+        heal();
+        assertThat(this.ids).isNotEmpty();
+        awaitBalances(200);
+        await().until(() -> rejectsStates || durable.stream().allMatch((id) -> member(2).hub().find(id).isEmpty()));
     }
 
     @Test

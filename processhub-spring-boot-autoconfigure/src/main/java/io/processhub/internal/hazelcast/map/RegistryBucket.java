@@ -42,6 +42,8 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
 
     private @Nullable BucketChange change;
 
+    private boolean merged;
+
     /** Return the number of the bucket for a key. */
     static int of(ChildKey key) {
         return ChildTable.bucketOf(key);
@@ -137,7 +139,28 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
                 newer.put(row.key(), merged);
             }
         }
-        return newer.isEmpty() ? this : with(newer);
+        RegistryBucket result = with(newer);
+        return result.asMerged(result.change);
+    }
+
+    /**
+     * Return these records as the result of a merge with a side that lacks the bucket.
+     */
+    public RegistryBucket asMerged() {
+        return asMerged(null);
+    }
+
+    private RegistryBucket asMerged(@Nullable BucketChange difference) {
+        RegistryBucket bucket = new RegistryBucket();
+        bucket.rows = this.rows;
+        bucket.change = difference;
+        bucket.merged = true;
+        return bucket;
+    }
+
+    /** Return whether a merge on this member has produced this bucket. */
+    boolean isMerged() {
+        return this.merged;
     }
 
     @Override

@@ -27,6 +27,8 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
 
     private final RegistryStore store;
 
+    private final MergeWrites mergeWrites = new MergeWrites();
+
     public RegistryMapStore(RegistryStore store) {
         this.store = store;
     }
@@ -60,8 +62,22 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
 
     @Override
     public void store(Integer number, RegistryBucket bucket) {
+        if (!bucket.isMerged()) {
+            write(number, changeOf(number, bucket));
+        }
+        else if (this.store instanceof ChildTable table) {
+            // The table has the changes of both sides, and would reject an outdated
+            // record.
+            table.suspectBuckets().add(number);
+        }
+        else {
+            this.mergeWrites.attempt(() -> write(number, changeOf(number, bucket)));
+        }
+    }
+
+    private BucketChange changeOf(int number, RegistryBucket bucket) {
         BucketChange change = bucket.change();
-        write(number, (change != null) ? change : BucketChange.between(load(number), bucket));
+        return (change != null) ? change : BucketChange.between(load(number), bucket);
     }
 
     private void write(int bucket, BucketChange change) {

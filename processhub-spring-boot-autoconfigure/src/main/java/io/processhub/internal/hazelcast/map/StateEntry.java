@@ -17,6 +17,8 @@ public final class StateEntry implements IdentifiedDataSerializable {
 
     private StateCopy copy = StateCopy.of(new StoredState(0, 0, 0, null));
 
+    private boolean merged;
+
     public StateEntry() {
     }
 
@@ -27,6 +29,18 @@ public final class StateEntry implements IdentifiedDataSerializable {
 
     public StateEntry(StateCopy copy) {
         this.copy = copy;
+    }
+
+    /** Create the entry for the result of a merge. */
+    public static StateEntry merged(StateCopy copy) {
+        StateEntry entry = new StateEntry(copy);
+        entry.merged = true;
+        return entry;
+    }
+
+    /** Return whether a merge on this member has produced this entry. */
+    boolean isMerged() {
+        return this.merged;
     }
 
     static @Nullable StateEntry of(@Nullable StateCopy copy) {

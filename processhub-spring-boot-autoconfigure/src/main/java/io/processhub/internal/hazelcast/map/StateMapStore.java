@@ -44,11 +44,18 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
 
     private final ShutdownFlush flush;
 
+    private final boolean writesThrough;
+
+    private final MergeWrites mergeWrites = new MergeWrites();
+
     /**
      * Create a map store.
      * @param flush controls the writes while the member shuts down
+     * @param writesThrough whether a failed write fails its operation, instead of being
+     * retried
      */
-    public StateMapStore(DurableStates states, ShutdownFlush flush) {
+    public StateMapStore(DurableStates states, ShutdownFlush flush, boolean writesThrough) {
+        this.writesThrough = writesThrough;
         this.states = states;
         this.flush = flush;
     }
@@ -93,7 +100,12 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
 
     @Override
     public void store(StateKey key, StateEntry entry) {
-        storeAll(Map.of(key, entry));
+        if (this.writesThrough && entry.isMerged()) {
+            this.mergeWrites.attempt(() -> storeAll(Map.of(key, entry)));
+        }
+        else {
+            storeAll(Map.of(key, entry));
+        }
     }
 
     /**

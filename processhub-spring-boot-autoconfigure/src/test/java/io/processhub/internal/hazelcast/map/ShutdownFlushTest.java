@@ -26,7 +26,7 @@ class ShutdownFlushTest {
 
     private final ShutdownFlush flush = new ShutdownFlush(Duration.ofMinutes(1));
 
-    private final StateMapStore store = new StateMapStore(new Database(), this.flush);
+    private final StateMapStore store = new StateMapStore(new Database(), this.flush, false);
 
     private void shutDown(List<String> children, int stateSize) {
         this.flush.stateChanged(new LifecycleEvent(LifecycleState.SHUTTING_DOWN));
