@@ -2,7 +2,6 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -40,8 +39,7 @@ import io.processhub.internal.type.ChildTypes;
  * @param monitor monitors calls and callbacks
  * @param timers fires alarms and passivates entities
  * @param deliveries makes a child execute its stored messages; must not block
- * @param deletions receives a deleted entity, and reports whether it is certain that no
- * other member will activate it again; must not block
+ * @param deletions keeps deleted entities from being activated again
  * @param work returns the tracker of the running work of a new incarnation, given its
  * type
  */
@@ -49,7 +47,7 @@ public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Che
         Consumer<List<IncomingCall>> returnedCalls, ChildObserver observer, BiConsumer<ChildKey, byte[]> stateOffers,
         Consumer<CoordinatorInput> signals, Consumer<ProcessHubEvent> events, RedundancyStrategy redundancy,
         ShutdownFlag shutdownFlag, ExecutionMonitor monitor, ChildTimers timers, Consumer<ChildKey> deliveries,
-        Function<ChildKey, CompletableFuture<Boolean>> deletions, Function<String, RunningWork> work) {
+        Deletions deletions, Function<String, RunningWork> work) {
 
     /** Create the host of children that run without a hub. */
     public ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Checkpoints checkpoints,
@@ -58,7 +56,7 @@ public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Che
             Consumer<ProcessHubEvent> events, RedundancyStrategy redundancy, ShutdownFlag shutdownFlag,
             ExecutionMonitor monitor, ChildTimers timers, Consumer<ChildKey> deliveries) {
         this(hubId, types, lease, checkpoints, returnedCalls, observer, stateOffers, signals, events, redundancy,
-                shutdownFlag, monitor, timers, deliveries, (_) -> CompletableFuture.completedFuture(true),
+                shutdownFlag, monitor, timers, deliveries, Deletions.NONE,
                 new MemberWork(monitor, Duration.ofMinutes(10))::track);
     }
 
@@ -67,8 +65,8 @@ public record ChildHost(String hubId, ChildTypes types, LeaseDeadline lease, Che
         return with(signals, this.lease, this.deletions, this.work);
     }
 
-    ChildHost with(Consumer<CoordinatorInput> signals, LeaseDeadline deadline,
-            Function<ChildKey, CompletableFuture<Boolean>> deletions, Function<String, RunningWork> work) {
+    ChildHost with(Consumer<CoordinatorInput> signals, LeaseDeadline deadline, Deletions deletions,
+            Function<String, RunningWork> work) {
         return new ChildHost(this.hubId, this.types, deadline, this.checkpoints, this.returnedCalls, this.observer,
                 this.stateOffers, signals, this.events, this.redundancy, this.shutdownFlag, this.monitor, this.timers,
                 this.deliveries, deletions, work);

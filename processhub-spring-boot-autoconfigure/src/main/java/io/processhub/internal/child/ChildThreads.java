@@ -16,7 +16,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -115,8 +114,7 @@ public final class ChildThreads {
      * of the coordinator.
      * @param deletions see {@link ChildHost#deletions()}
      */
-    public ChildHost hostOfRange(Consumer<CoordinatorInput> range,
-            Function<ChildKey, CompletableFuture<Boolean>> deletions, RunningWork work) {
+    public ChildHost hostOfRange(Consumer<CoordinatorInput> range, Deletions deletions, RunningWork work) {
         return this.host.with((signal) -> {
             CoordinatorInput report = withFailedActivation(signal);
             removeIfExited(signal, this.inRanges);

@@ -265,7 +265,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      */
     private void retire(boolean deleted) {
         if (deleted) {
-            this.deletion = this.host.deletions().apply(key());
+            this.deletion = this.host.deletions().deleted(key());
         }
         this.mailbox.close();
         complete();
@@ -566,6 +566,11 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         instance.begin(this.context);
         instance.attach(this);
         this.acting.begin(instance);
+        ChildState loaded = this.acting.loader().loaded();
+        if (loaded != null && this.host.deletions().wasDeletedElsewhere(key(), loaded.read(StateJournal::isEmpty))) {
+            retire(true);
+            return;
+        }
         if (instance.state() != null) {
             UnitOfWork.setMainThreadOf(this::state);
         }
@@ -626,6 +631,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         }
         this.acting.end();
         ChildState loaded = this.acting.loader().loaded();
+        if (reason instanceof ExitReason.Stopped && loaded != null && loaded.isStored()) {
+            this.host.deletions().stoppedWithState(key());
+        }
         if (entity && reason instanceof ExitReason.Completed && loaded != null) {
             guarded("the removal of its empty entry",
                     () -> loaded.removeIfEmpty(this.host.types().stateType(type()) != null));
@@ -788,7 +796,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             unread.stage(StateJournal::delete);
             unread.confirm();
             this.failedToActivate = false;
-            this.deletion = this.host.deletions().apply(key());
+            this.deletion = this.host.deletions().deleted(key());
             reply(call, new CallResult.Shared(null));
         }
         catch (InterruptedException | RuntimeException ex) {

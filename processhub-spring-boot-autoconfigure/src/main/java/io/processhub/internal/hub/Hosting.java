@@ -13,6 +13,7 @@ import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.call.IncomingCalls;
 import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.child.Deletions;
 import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.entity.Reactivation;
@@ -98,8 +99,7 @@ final class Hosting implements IncomingCalls.Mailboxes {
         return new ChildHost(this.setup.hubId(), this.setup.types(), this.member.lease(), this.checkpoints,
                 this.incoming::returnCalls, this.setup.observer(), (key, state) -> this.calls.get().merge(key, state),
                 this::onChildInput, this.setup.listener(), this.member.view().ownership().redundancy(),
-                new ShutdownFlag(), monitor, timers, this.delivery::deliver,
-                (_) -> CompletableFuture.completedFuture(true), this.runningWork::track);
+                new ShutdownFlag(), monitor, timers, this.delivery::deliver, Deletions.NONE, this.runningWork::track);
     }
 
     private EntityRequests createEntityRequests() {

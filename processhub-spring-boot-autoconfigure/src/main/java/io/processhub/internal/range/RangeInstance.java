@@ -11,7 +11,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -20,6 +19,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.child.ChildThreads;
+import io.processhub.internal.child.Deletions;
 import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.mailbox.RunningWork;
@@ -43,9 +43,6 @@ final class RangeInstance {
     private static final Logger log = EscapingLogger.of(RangeInstance.class);
 
     private static final Threads THREADS = Threads.virtual("processhub-range");
-
-    /** Longer than a request for an activation can be queued or in flight. */
-    private static final Duration DELETION_RETENTION = Duration.ofMinutes(2);
 
     private final Effect.StartChild start;
 
@@ -72,8 +69,7 @@ final class RangeInstance {
 
     private final PacedClose closing;
 
-    /** The time of each recent deletion, if the type works without being called. */
-    private final Map<ChildKey, Instant> deleted = new ConcurrentHashMap<>();
+    private final RangeDeletions deletions;
 
     private volatile int size;
 
@@ -98,14 +94,14 @@ final class RangeInstance {
         this.closing = new PacedClose(environment.background(), this::size);
         this.range = new HostedRange(start, (previous != null) ? previous.range : null, this::execute, this::report);
         this.work = environment.threads().host().work().apply(type());
-        this.host = environment.threads().hostOfRange(this::onSignal, this::onDeleted, this.work);
-        if (previous != null) {
-            this.deleted.putAll(previous.deleted);
-        }
-        this.remembered = this.host.types().worksUncalled(type())
-                ? new RememberedEntities(this.host.checkpoints().store().memory(),
-                        new StateClaim(key(), start.startId(), start.claim().epoch()))
-                : null;
+        ChildHost member = environment.threads().host();
+        boolean uncalled = member.types().worksUncalled(type());
+        this.deletions = new RangeDeletions((previous != null) ? previous.deletions : null, environment.clock(),
+                member.lease()::isRequired, this::unlist);
+        this.host = environment.threads()
+            .hostOfRange(this::onSignal, uncalled ? this.deletions : Deletions.NONE, this.work);
+        this.remembered = uncalled ? new RememberedEntities(this.host.checkpoints().store().memory(),
+                new StateClaim(key(), start.startId(), start.claim().epoch())) : null;
         this.writes = new CoalescingTasks<>("processhub-range", this::write, (_, failure) -> log
             .debug("Failed to store the active entities of range {}; will retry.", key(), failure));
     }
@@ -194,7 +190,7 @@ final class RangeInstance {
                 if (isEntitled() && this.environment.rules().mayRunInRange(entity)
                         && !this.environment.threads().isAlive(entity)
                         && this.host.checkpoints().memory().hasRoom(this.environment.threads().keysInRanges().size())) {
-                    this.deleted.remove(entity);
+                    this.deletions.activated(entity);
                     this.range.activate(entity);
                 }
             }
@@ -246,9 +242,7 @@ final class RangeInstance {
     }
 
     void tick(boolean cordoned) {
-        if (!this.deleted.isEmpty()) {
-            this.deleted.values().removeIf(now().minus(DELETION_RETENTION)::isAfter);
-        }
+        this.deletions.expire();
         if (this.closing.isWaiting() && !isEntitled()) {
             this.closing.flush();
         }
@@ -323,19 +317,14 @@ final class RangeInstance {
         }
     }
 
-    private CompletableFuture<Boolean> onDeleted(ChildKey entity) {
-        RememberedEntities list = this.remembered;
-        if (list == null) {
-            return CompletableFuture.completedFuture(true);
-        }
-        this.deleted.put(entity, now());
+    private CompletableFuture<Boolean> unlist(ChildKey entity) {
         remember(entity, false);
-        CompletableFuture<Boolean> omitted = list.omitted(entity);
+        CompletableFuture<Boolean> omitted = Objects.requireNonNull(this.remembered).omitted(entity);
         return this.ended ? CompletableFuture.completedFuture(false) : omitted;
     }
 
     boolean wasDeleted(ChildKey entity) {
-        return this.deleted.containsKey(entity);
+        return this.deletions.contains(entity);
     }
 
     private void onSignal(CoordinatorInput signal) {
@@ -354,6 +343,7 @@ final class RangeInstance {
                 now(), Objects.requireNonNullElse(this.host.types().idleTimeout(type()), Duration.ZERO));
         if (stop != null || !(retried || exited.reason() instanceof ExitReason.Stopped)) {
             remember(exited.key(), false);
+            this.deletions.passivated(exited.key());
         }
         this.range.on(exited, now());
         this.size = this.range.keys().size();

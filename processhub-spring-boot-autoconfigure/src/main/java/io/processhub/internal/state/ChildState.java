@@ -56,6 +56,9 @@ public final class ChildState {
 
     private final @Nullable StateRow row;
 
+    /** The version at which the state was loaded if it was empty, or else -1. */
+    private final long emptyVersion;
+
     /** Created for the first call with an idempotency key. */
     private @Nullable KeyAdmission keys;
 
@@ -109,6 +112,7 @@ public final class ChildState {
         this.row = (database != null && database.isInstalled() && this.store instanceof StateRow own) ? own : null;
         this.journal = new StateJournal(forRepair ? StateEnvelope.salvage(stored).encode() : stored,
                 (database != null && this.row != null) ? database.keyRetention() : null);
+        this.emptyVersion = this.journal.isEmpty() ? opened.entry().version() : -1;
         this.size = this.journal.size();
         checkpoints.memory().resize(0, footprint());
     }
@@ -371,6 +375,11 @@ public final class ChildState {
             this.checkpoints.fenced(this.claim, by);
             this.restart.accept(by);
         }
+    }
+
+    /** Return whether this instance has a state that it has loaded or written. */
+    public boolean isStored() {
+        return !read(StateJournal::isEmpty) && this.writer.writtenVersion() > this.emptyVersion;
     }
 
     /** Return whether a newer claim owns the state. */

@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -164,6 +165,35 @@ class EntityLifeClusterTest {
                         .failsWithin(TestApplications.LONG));
 
             trial.hub().deleteEntity(TickerApi.class, id).join();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "ticker", "memory-ticker" })
+    void deletionEndsTheInstanceOnTheOtherSideOfAPartition(String type) {
+        try (Trial trial = new Trial(Disturbance.KILL)) {
+            trial.start();
+            String witness = trial.create(Activity.SCHEDULED);
+            Class<? extends Api> api = type.equals("ticker") ? TickerApi.class : MemoryTickerApi.class;
+            List<String> ids = IntStream.range(0, 12).mapToObj((i) -> trial.prefix + "split" + i).toList();
+            ids.forEach((id) -> trial.hub().entity(api, id).add(1));
+            trial.awaitTicks(witness, 5);
+            List<String> keys = ids.stream().map((id) -> EntityKeys.of(type, id).value()).toList();
+            trial.cluster.split(trial.victim());
+            await().until(() -> keys.stream().allMatch((key) -> activations.get(key) > 1));
+            for (int i = 0; i < ids.size(); i++) {
+                ProcessHubTemplate side = trial.cluster.members().get(i % 2).hub();
+                String id = ids.get(i);
+                await().pollDelay(Duration.ZERO)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> side.deleteEntity(api, id).join());
+            }
+            trial.cluster.heal();
+            trial.awaitTicks(witness, 20);
+            await()
+                .untilAsserted(() -> assertThat(ids).filteredOn((id) -> trial.stored(api, id).isPresent()).isEmpty());
+            await().until(
+                    () -> trial.cluster.members().stream().noneMatch((member) -> keys.stream().anyMatch(member::runs)));
         }
     }
 
@@ -487,6 +517,10 @@ class EntityLifeClusterTest {
 
     }
 
+    interface MemoryTickerApi extends Api {
+
+    }
+
     abstract static class Base implements Api {
 
         private final State<Integer> count;
@@ -561,6 +595,20 @@ class EntityLifeClusterTest {
 
     }
 
+    @HubEntity(value = "memory-ticker", durable = false)
+    static class MemoryTicker extends Base implements MemoryTickerApi {
+
+        MemoryTicker(State<Integer> count, ChildContext<Void> child) {
+            super(count, child);
+        }
+
+        @Scheduled(fixedDelay = 100)
+        void tick() {
+            add(1);
+        }
+
+    }
+
     @HubProcess("worker")
     @ConditionalOnBooleanProperty(name = "test.types", matchIfMissing = true)
     static class Worker implements ChildProcess<Void> {
@@ -584,7 +632,7 @@ class EntityLifeClusterTest {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     @EnableScheduling
-    @Import({ Counter.class, Ticker.class, Worker.class, Reports.class })
+    @Import({ Counter.class, Ticker.class, MemoryTicker.class, Worker.class, Reports.class })
     static class Application {
 
     }

@@ -193,8 +193,7 @@ final class SimStates {
         StateCopy before = this.beforePartition.get(key);
         // A partition that follows a merge before its losing instance has stopped can
         // reverse that decision, which must be reported.
-        if (before != null && (before.startId() != entry.startId()
-                || entry.discarded()
+        if (before != null && (before.startId() != entry.startId() || entry.discarded()
                 && (before.discarded() || before.lineage().opener() == 0 || this.contested.contains(key)))) {
             this.beforePartition.remove(key);
         }

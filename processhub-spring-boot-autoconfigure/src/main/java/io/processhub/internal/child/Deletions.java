@@ -1,0 +1,36 @@
+package io.processhub.internal.child;
+
+import java.util.concurrent.CompletableFuture;
+
+import io.processhub.ChildKey;
+
+/**
+ * Keeps deleted entities from being activated again without a call. The defaults suit
+ * children that the hub never activates by itself. No method may block.
+ */
+public interface Deletions {
+
+    Deletions NONE = new Deletions() {
+    };
+
+    /**
+     * Record a deletion, and report whether it is certain that no other member will
+     * activate the entity again.
+     */
+    default CompletableFuture<Boolean> deleted(ChildKey entity) {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /** Record that an instance was stopped while it had a stored state. */
+    default void stoppedWithState(ChildKey entity) {
+    }
+
+    /**
+     * Record that an instance has loaded its state, and return whether the other side of
+     * a partition has deleted the entity since its previous instance.
+     */
+    default boolean wasDeletedElsewhere(ChildKey entity, boolean empty) {
+        return false;
+    }
+
+}

@@ -1,0 +1,88 @@
+package io.processhub.internal.range;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.child.Deletions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recent deletions in a range whose entities work without being called. Thread-safe.
+ */
+final class RangeDeletions implements Deletions {
+
+    /** Longer than a request for an activation can be queued or in flight. */
+    private static final Duration RETENTION = Duration.ofMinutes(2);
+
+    private final Map<ChildKey, Instant> deleted = new ConcurrentHashMap<>();
+
+    /** The entities whose last instance was stopped while it had a stored state. */
+    private final Set<ChildKey> expectingState = ConcurrentHashMap.newKeySet();
+
+    private final InstantSource clock;
+
+    private final BooleanSupplier leased;
+
+    private final Function<ChildKey, CompletableFuture<Boolean>> unlisting;
+
+    /**
+     * Create an instance.
+     * @param leased whether a lease keeps an entity from running on two members
+     * @param unlisting removes an entity from the {@link RememberedEntities}
+     */
+    RangeDeletions(@Nullable RangeDeletions previous, InstantSource clock, BooleanSupplier leased,
+            Function<ChildKey, CompletableFuture<Boolean>> unlisting) {
+        this.clock = clock;
+        this.leased = leased;
+        this.unlisting = unlisting;
+        if (previous != null) {
+            this.deleted.putAll(previous.deleted);
+            this.expectingState.addAll(previous.expectingState);
+        }
+    }
+
+    @Override
+    public CompletableFuture<Boolean> deleted(ChildKey entity) {
+        this.deleted.put(entity, this.clock.instant());
+        return this.unlisting.apply(entity);
+    }
+
+    @Override
+    public void stoppedWithState(ChildKey entity) {
+        if (!this.leased.getAsBoolean()) {
+            this.expectingState.add(entity);
+        }
+    }
+
+    @Override
+    public boolean wasDeletedElsewhere(ChildKey entity, boolean empty) {
+        return this.expectingState.remove(entity) && empty;
+    }
+
+    boolean contains(ChildKey entity) {
+        return this.deleted.containsKey(entity);
+    }
+
+    void activated(ChildKey entity) {
+        this.deleted.remove(entity);
+    }
+
+    void passivated(ChildKey entity) {
+        this.expectingState.remove(entity);
+    }
+
+    void expire() {
+        if (!this.deleted.isEmpty()) {
+            this.deleted.values().removeIf(this.clock.instant().minus(RETENTION)::isAfter);
+        }
+    }
+
+}
