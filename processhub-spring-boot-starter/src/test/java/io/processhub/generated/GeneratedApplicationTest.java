@@ -12,8 +12,11 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Runs applications that are generated from seeds, on real members and PostgreSQL. Each
@@ -30,8 +33,9 @@ class GeneratedApplicationTest {
     private static final List<Plan> FIXED = List.of(
             Plan.of(1, "NAMED_MESSAGES,CALLS,SLOW_BEFORE,JDBC,PRESET,ROLE_IDLE_TIMEOUT,LONG_WAITS"),
             Plan.of(2, "CALLS_IN_TRANSACTIONS,KEYS,FUTURES,RUN_METHODS,ALARMS,DELETIONS,MESSAGES_IN_TRANSACTIONS,"
-                    + "COMPENSATED_MESSAGES,LIMITED_MESSAGES,THROWING,BUSY,JPA,PRESET,OWN_SCHEMA,VERSIONS,LEAVE"),
+                    + "CANCELED_MESSAGES,COMPENSATED_MESSAGES,LIMITED_MESSAGES,THROWING,BUSY,JPA,PRESET,OWN_SCHEMA,VERSIONS,LEAVE"),
             Plan.of(3, "KEYS,RUN_METHODS,ALARMS,SCHEDULES,WATCHES,MESSAGES,MESSAGES_OF_CHILDREN,DELAYED_MESSAGES,"
+                    + "MESSAGES_DURING_DELETIONS,NAMED_MESSAGES_OF_CHILDREN,"
                     + "INSTANT,NO_TRANSACTION,JDBC,PRESET,OWN_DATA_SOURCE,SHORT_IDLE_TIMEOUT,KILL,DATABASE_CRASH"));
 
     private final AtomicReference<PostgresServer> server = new AtomicReference<>(PostgresServer.startOrSkip());
@@ -41,12 +45,19 @@ class GeneratedApplicationTest {
         this.server.get().close();
     }
 
+    @Test
+    void everyFeatureRunsInEachBuild() {
+        assertThat(FIXED).flatMap((plan) -> plan.all(Feature.class)).contains(Feature.values());
+    }
+
     @TestFactory
     Stream<DynamicTest> fixedSeeds() {
         Long seed = Long.getLong("processhub.seed");
         String choices = System.getProperty("processhub.choices");
-        return ((seed == null) ? FIXED.stream() : Stream.of((choices != null) ? Plan.of(seed, choices) : Plan.of(seed)))
-            .map(this::test);
+        if (choices != null) {
+            return Stream.of(test(Plan.of((seed != null) ? seed : 1, choices)));
+        }
+        return ((seed == null) ? FIXED.stream() : Stream.of(Plan.of(seed))).map(this::test);
     }
 
     @Tag("long")
