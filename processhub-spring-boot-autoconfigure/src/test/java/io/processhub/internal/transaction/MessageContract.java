@@ -429,7 +429,7 @@ abstract class MessageContract {
         this.cluster.clock().advance(Duration.ofSeconds(2));
         this.hub.send(paused.message((a) -> a.add(2)));
         for (int i = 0; i < 40; i++) {
-            StoredMessage other = unannounced(paused, now, script(Object::toString));
+            StoredMessage other = unannounced(paused, now, script((a) -> a.amounts()));
             database().commitMessages(List.of(new MessageChange.Send(new StoredMessage(other.id(), other.id(), "other",
                     other.call(), null, "{}", now, now + 1, other.status(), 0, null))));
         }
