@@ -46,7 +46,7 @@ public final class IncomingCalls {
 
     private final Mailboxes mailboxes;
 
-    private final Function<ChildKey, CompletionStage<?>> activator;
+    private final Activator activator;
 
     private final ValueJson json;
 
@@ -62,7 +62,7 @@ public final class IncomingCalls {
     private volatile long lastReceived = System.nanoTime() - QUIET.toNanos();
 
     public IncomingCalls(MemberId self, Function<ChildKey, @Nullable ChildRecord> records, Mailboxes mailboxes,
-            Function<ChildKey, CompletionStage<?>> activator, ValueJson json) {
+            Activator activator, ValueJson json) {
         this.activator = activator;
         this.json = json;
         this.self = self;
@@ -143,15 +143,17 @@ public final class IncomingCalls {
         else if (inactive) {
             // The caller sends no further batch until this one is accepted or returned.
             this.activating.incrementAndGet();
-            this.activator.apply(key).whenComplete((_, failure) -> {
-                if (failure instanceof RejectedExecutionException) {
-                    calls.forEach((call) -> call.fail(ChildCallException.Reason.OVERLOADED,
-                            "The call was rejected and not executed. " + failure.getMessage()));
-                }
-                else {
-                    deliver(caller, key, batch, round, calls, replies);
-                }
-            }).whenComplete((_, _) -> this.activating.decrementAndGet());
+            this.activator.activate(key, calls.stream().anyMatch((call) -> call.command() != HubCommand.ACTIVATE))
+                .whenComplete((_, failure) -> {
+                    if (failure instanceof RejectedExecutionException) {
+                        calls.forEach((call) -> call.fail(ChildCallException.Reason.OVERLOADED,
+                                "The call was rejected and not executed. " + failure.getMessage()));
+                    }
+                    else {
+                        deliver(caller, key, batch, round, calls, replies);
+                    }
+                })
+                .whenComplete((_, _) -> this.activating.decrementAndGet());
         }
         else {
             deliver(caller, key, batch, round, calls, replies);
@@ -226,6 +228,17 @@ public final class IncomingCalls {
         }
         return "the child is " + claim.state() + " on " + this.self
                 + ((claim.error() != null) ? ", last error " + claim.error() : "");
+    }
+
+    /** Activates an entity on this member. */
+    public interface Activator {
+
+        /**
+         * Begin an activation.
+         * @param called {@code false} if the hub only continues the entity's own work
+         */
+        CompletionStage<?> activate(ChildKey entity, boolean called);
+
     }
 
 }

@@ -3,6 +3,7 @@ package io.processhub.internal.child;
 import java.util.concurrent.CompletableFuture;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.state.ChildState;
 
 /**
  * Keeps deleted entities from being activated again without a call. The defaults suit
@@ -26,10 +27,10 @@ public interface Deletions {
     }
 
     /**
-     * Record that an instance has loaded its state, and return whether the other side of
-     * a partition has deleted the entity since its previous instance.
+     * Record that an instance has loaded its state, and return whether it only continues
+     * an entity that the other side of a partition has deleted.
      */
-    default boolean wasDeletedElsewhere(ChildKey entity, boolean empty) {
+    default boolean wasDeletedElsewhere(ChildKey entity, ChildState loaded) {
         return false;
     }
 

@@ -567,7 +567,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         instance.attach(this);
         this.acting.begin(instance);
         ChildState loaded = this.acting.loader().loaded();
-        if (loaded != null && this.host.deletions().wasDeletedElsewhere(key(), loaded.read(StateJournal::isEmpty))) {
+        if (loaded != null && this.host.deletions().wasDeletedElsewhere(key(), loaded)) {
             retire(true);
             return;
         }

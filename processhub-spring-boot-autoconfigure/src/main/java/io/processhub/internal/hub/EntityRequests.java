@@ -50,17 +50,17 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
      * Activate an entity for a call that has arrived here, unless another member is known
      * to hold it.
      */
-    CompletionStage<?> activateHere(ChildKey entity) {
-        CompletionStage<?> local = this.ranges.activate(entity);
+    CompletionStage<?> activateHere(ChildKey entity, boolean called) {
+        CompletionStage<?> local = this.ranges.activate(entity, called);
         if (local != null) {
             return local;
         }
         // A leaving member returns the calls at once, because it may be gone before the
         // start ends.
         ChildRecord row = this.locator.recordOf(entity);
-        return ((row == null || row.isRemoved()) && this.locator.gate().isOpen())
-                ? start(entity).thenCompose((_) -> Objects
-                    .<CompletionStage<?>>requireNonNullElseGet(this.ranges.activate(entity), CompletableFuture::allOf))
+        return ((row == null || row.isRemoved()) && this.locator.gate().isOpen()) ? start(entity)
+            .thenCompose((_) -> Objects.<CompletionStage<?>>requireNonNullElseGet(this.ranges.activate(entity, called),
+                    CompletableFuture::allOf))
                 : CompletableFuture.allOf();
     }
 

@@ -79,7 +79,7 @@ final class Hosting implements IncomingCalls.Mailboxes {
                 setup.types().json());
         this.delivery = new MessageDelivery(setup.states(), setup.types().json(),
                 new Receivers(locator::isResponsibleFor, locator::typeOf, locator::hasUndefinedType,
-                        this::activeMailbox, this::activateForCaller, this::call),
+                        this::activeMailbox, (key) -> activateForCaller(key, true), this::call),
                 member.background(), new MessageLimits.Members(member.id(), member.view()::members,
                         setup.cluster().texts(), this.runningWork::isLeaving, setup.execution().connections()));
         this.threads = new ChildThreads(createHost(monitor), locator::isClaimed);
@@ -124,11 +124,11 @@ final class Hosting implements IncomingCalls.Mailboxes {
         return this.calls.get().isQuiet() && this.setup.cluster().isIdle();
     }
 
-    private CompletionStage<?> activateForCaller(ChildKey key) {
+    private CompletionStage<?> activateForCaller(ChildKey key, boolean called) {
         String rejection = this.checkpoints.memory().rejectActivation();
         return (rejection != null && this.member.locator().isResponsibleFor(key))
                 ? CompletableFuture.failedFuture(new RejectedExecutionException(rejection))
-                : this.entityRequests.activateHere(key);
+                : this.entityRequests.activateHere(key, called);
     }
 
     @Override

@@ -123,9 +123,9 @@ public final class LocalRanges implements Runnable {
     /**
      * Try to activate an entity, or return {@code null} if its range does not run here.
      */
-    public @Nullable CompletionStage<?> activate(ChildKey entity) {
+    public @Nullable CompletionStage<?> activate(ChildKey entity, boolean called) {
         RangeInstance range = rangeOf(entity);
-        return (range != null) ? range.activate(entity) : null;
+        return (range != null) ? range.activate(entity, called) : null;
     }
 
     /**

@@ -12,6 +12,8 @@ import java.util.function.Function;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.child.Deletions;
+import io.processhub.internal.state.ChildState;
+import io.processhub.internal.state.StateJournal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +26,14 @@ final class RangeDeletions implements Deletions {
 
     private final Map<ChildKey, Instant> deleted = new ConcurrentHashMap<>();
 
-    /** The entities whose last instance was stopped while it had a stored state. */
+    /**
+     * The entities whose last instance was stopped while it had a stored state. Unlike
+     * the state map, the database keeps no record of a deletion.
+     */
     private final Set<ChildKey> expectingState = ConcurrentHashMap.newKeySet();
+
+    /** The entities that are being activated without a call. */
+    private final Set<ChildKey> uncalled = ConcurrentHashMap.newKeySet();
 
     private final InstantSource clock;
 
@@ -63,19 +71,28 @@ final class RangeDeletions implements Deletions {
     }
 
     @Override
-    public boolean wasDeletedElsewhere(ChildKey entity, boolean empty) {
-        return this.expectingState.remove(entity) && empty;
+    public boolean wasDeletedElsewhere(ChildKey entity, ChildState loaded) {
+        boolean expected = this.expectingState.remove(entity);
+        return this.uncalled.remove(entity) && loaded.read(StateJournal::isEmpty)
+                && (expected || loaded.writer().followsDeletion());
     }
 
     boolean contains(ChildKey entity) {
         return this.deleted.containsKey(entity);
     }
 
-    void activated(ChildKey entity) {
+    void activated(ChildKey entity, boolean called) {
         this.deleted.remove(entity);
+        if (called || this.leased.getAsBoolean()) {
+            this.uncalled.remove(entity);
+        }
+        else {
+            this.uncalled.add(entity);
+        }
     }
 
     void passivated(ChildKey entity) {
+        this.uncalled.remove(entity);
         this.expectingState.remove(entity);
     }
 

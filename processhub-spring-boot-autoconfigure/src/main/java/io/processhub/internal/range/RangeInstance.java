@@ -183,14 +183,14 @@ final class RangeInstance {
      * Activate an entity if that is possible now. The stage completes when it has a
      * mailbox, or has been declined.
      */
-    CompletionStage<?> activate(ChildKey entity) {
+    CompletionStage<?> activate(ChildKey entity, boolean called) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         post(true, () -> {
             try {
                 if (isEntitled() && this.environment.rules().mayRunInRange(entity)
                         && !this.environment.threads().isAlive(entity)
                         && this.host.checkpoints().memory().hasRoom(this.environment.threads().keysInRanges().size())) {
-                    this.deletions.activated(entity);
+                    this.deletions.activated(entity, called || this.remembered == null);
                     this.range.activate(entity);
                 }
             }

@@ -167,6 +167,11 @@ public final class CheckpointWriter {
         this.written = (this.store instanceof StateRow row && row.plain()) ? null : state;
     }
 
+    /** Return whether the state map has recorded a deletion before this history. */
+    public boolean followsDeletion() {
+        return this.lineage.deletedAt() > 0;
+    }
+
     /** Mark all further writes as the deletion of the entity. */
     synchronized void deleting() {
         this.lineage = this.lineage.deleted(this.store.newLineage(false).origin());

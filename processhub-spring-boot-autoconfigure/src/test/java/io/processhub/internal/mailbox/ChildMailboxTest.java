@@ -57,7 +57,7 @@ class ChildMailboxTest {
     private final IncomingCalls incomingCalls = new IncomingCalls(SELF, this.view::get, (key, standingBy) -> {
         this.duringLookup.run();
         return this.here;
-    }, (_) -> new CompletableFuture<>(), ValueJson.PLAIN);
+    }, (_, _) -> new CompletableFuture<>(), ValueJson.PLAIN);
 
     /** Runs while a call looks up its child's mailbox. */
     private Runnable duringLookup = () -> {

@@ -30,6 +30,8 @@ import io.processhub.Ownership;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.call.Calls;
+import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.hazelcast.map.StateKey;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
@@ -194,6 +196,24 @@ class EntityLifeClusterTest {
                 .untilAsserted(() -> assertThat(ids).filteredOn((id) -> trial.stored(api, id).isPresent()).isEmpty());
             await().until(
                     () -> trial.cluster.members().stream().noneMatch((member) -> keys.stream().anyMatch(member::runs)));
+        }
+    }
+
+    /** Such a request can come from the other side of a partition. */
+    @Test
+    void lateReactivationDoesNotStartADeletedEntityOnTheNextHolder() {
+        try (Trial trial = new Trial(Disturbance.MOVE)) {
+            trial.start();
+            String witness = trial.create(Activity.SCHEDULED);
+            List<String> ids = IntStream.range(0, 12).mapToObj((i) -> trial.prefix + "late" + i).toList();
+            ids.forEach((id) -> trial.hub().deleteEntity(MemoryTickerApi.class, id).join());
+            trial.cluster.leave(trial.victim());
+            Calls calls = trial.cluster.members().getFirst().bean(LocalHub.class).calls();
+            ids.forEach((id) -> calls
+                .call(EntityKeys.of("memory-ticker", id), Reactivation.ACTIVATE, new Object[0], TestApplications.LONG)
+                .join());
+            trial.awaitTicks(witness, 5);
+            assertThat(ids).filteredOn((id) -> trial.stored(MemoryTickerApi.class, id).isPresent()).isEmpty();
         }
     }
 
