@@ -135,25 +135,24 @@ public final class IncomingCalls {
     public void receive(MemberId caller, ChildKey key, long batch, long round, List<IncomingCall> calls,
             CallReplies replies) {
         boolean inactive = batch > 0 && EntityKeys.isEntity(key) && this.mailboxes.find(key, false) == null;
-        if (inactive && this.mailboxes.wasDeleted(key) && calls.stream()
-            .allMatch((call) -> call.command() == HubCommand.ACTIVATE || call.command() == HubCommand.DELIVER)) {
+        boolean uncalled = inactive && calls.stream()
+            .allMatch((call) -> call.command() == HubCommand.ACTIVATE || call.command() == HubCommand.DELIVER);
+        if (uncalled && this.mailboxes.wasDeleted(key)) {
             // These requests predate the deletion. Polling finds any stored message.
             calls.forEach((call) -> call.reply(new CallResult.Shared(null)));
         }
         else if (inactive) {
             // The caller sends no further batch until this one is accepted or returned.
             this.activating.incrementAndGet();
-            this.activator.activate(key, calls.stream().anyMatch((call) -> call.command() != HubCommand.ACTIVATE))
-                .whenComplete((_, failure) -> {
-                    if (failure instanceof RejectedExecutionException) {
-                        calls.forEach((call) -> call.fail(ChildCallException.Reason.OVERLOADED,
-                                "The call was rejected and not executed. " + failure.getMessage()));
-                    }
-                    else {
-                        deliver(caller, key, batch, round, calls, replies);
-                    }
-                })
-                .whenComplete((_, _) -> this.activating.decrementAndGet());
+            this.activator.activate(key, !uncalled).whenComplete((_, failure) -> {
+                if (failure instanceof RejectedExecutionException) {
+                    calls.forEach((call) -> call.fail(ChildCallException.Reason.OVERLOADED,
+                            "The call was rejected and not executed. " + failure.getMessage()));
+                }
+                else {
+                    deliver(caller, key, batch, round, calls, replies);
+                }
+            }).whenComplete((_, _) -> this.activating.decrementAndGet());
         }
         else {
             deliver(caller, key, batch, round, calls, replies);

@@ -131,7 +131,7 @@ public final class ActingClaim {
         return new StateLoader(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
                 new StateLoader.Request(type, this.host.types().stateType(type) != null,
                         this.host.types().retention(type) != null, this.resumed || claim.epoch() != this.start.epoch(),
-                        this.stoppedAt),
+                        this.stoppedAt, this.host.deletions().isCalled(this.spec.key())),
                 this.host.checkpoints(), this.executionState, this::superseded);
     }
 

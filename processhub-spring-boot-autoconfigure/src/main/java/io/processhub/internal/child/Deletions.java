@@ -22,6 +22,11 @@ public interface Deletions {
         return CompletableFuture.completedFuture(true);
     }
 
+    /** Return whether a call has caused the current activation of a tracked entity. */
+    default boolean isCalled(ChildKey entity) {
+        return false;
+    }
+
     /** Record that an instance was stopped while it had a stored state. */
     default void stoppedWithState(ChildKey entity) {
     }

@@ -568,6 +568,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.acting.begin(instance);
         ChildState loaded = this.acting.loader().loaded();
         if (loaded != null && this.host.deletions().wasDeletedElsewhere(key(), loaded)) {
+            loaded.setAccess(ChildState.Access.CLOSED);
             retire(true);
             return;
         }

@@ -31,6 +31,8 @@ final class DatabaseMaintenance implements DueWork.Source {
 
     private final PageSize pages = new PageSize();
 
+    private static final int RECHECK_POLLS = 5;
+
     private final MemberContext member;
 
     private final StatusOverlayRegistry entities;
@@ -60,6 +62,8 @@ final class DatabaseMaintenance implements DueWork.Source {
      * them are active.
      */
     private List<Map.Entry<ChildKey, Long>> empty = List.of();
+
+    private int pollsUntilRecheck;
 
     DatabaseMaintenance(MemberContext member, StatusOverlayRegistry entities, Checkpoints checkpoints,
             RegistryComparison registry, Runnable reload) {
@@ -96,6 +100,13 @@ final class DatabaseMaintenance implements DueWork.Source {
         if (finding != RollbackDetector.Finding.INTACT || oldest && (doubtful || !current.equals(this.members))) {
             this.registry.suspectAll();
             this.sweepDue = oldest;
+        }
+        // The views receive the outdated records of a merge only after the members.
+        if (!current.equals(this.members)) {
+            this.pollsUntilRecheck = RECHECK_POLLS;
+        }
+        else if (this.pollsUntilRecheck > 0 && --this.pollsUntilRecheck == 0 && oldest) {
+            this.registry.suspectAll();
         }
         this.members = current;
         if (oldest) {

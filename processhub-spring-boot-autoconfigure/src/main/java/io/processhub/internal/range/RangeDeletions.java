@@ -30,7 +30,7 @@ final class RangeDeletions implements Deletions {
      * The entities whose last instance was stopped while it had a stored state. Unlike
      * the state map, the database keeps no record of a deletion.
      */
-    private final Set<ChildKey> expectingState = ConcurrentHashMap.newKeySet();
+    private final Map<ChildKey, Instant> expectingState = new ConcurrentHashMap<>();
 
     /** The entities that are being activated without a call. */
     private final Set<ChildKey> uncalled = ConcurrentHashMap.newKeySet();
@@ -53,7 +53,7 @@ final class RangeDeletions implements Deletions {
         this.unlisting = unlisting;
         if (previous != null) {
             this.deleted.putAll(previous.deleted);
-            this.expectingState.addAll(previous.expectingState);
+            this.expectingState.putAll(previous.expectingState);
         }
     }
 
@@ -64,17 +64,22 @@ final class RangeDeletions implements Deletions {
     }
 
     @Override
+    public boolean isCalled(ChildKey entity) {
+        return !this.uncalled.contains(entity);
+    }
+
+    @Override
     public void stoppedWithState(ChildKey entity) {
         if (!this.leased.getAsBoolean()) {
-            this.expectingState.add(entity);
+            this.expectingState.put(entity, this.clock.instant());
         }
     }
 
     @Override
     public boolean wasDeletedElsewhere(ChildKey entity, ChildState loaded) {
-        boolean expected = this.expectingState.remove(entity);
+        boolean expected = this.expectingState.remove(entity) != null;
         return this.uncalled.remove(entity) && loaded.read(StateJournal::isEmpty)
-                && (expected || loaded.writer().followsDeletion());
+                && (loaded.isInMap() ? loaded.writer().followsDeletion() : expected);
     }
 
     boolean contains(ChildKey entity) {
@@ -97,8 +102,10 @@ final class RangeDeletions implements Deletions {
     }
 
     void expire() {
-        if (!this.deleted.isEmpty()) {
-            this.deleted.values().removeIf(this.clock.instant().minus(RETENTION)::isAfter);
+        if (!this.deleted.isEmpty() || !this.expectingState.isEmpty()) {
+            Instant oldest = this.clock.instant().minus(RETENTION);
+            this.deleted.values().removeIf(oldest::isAfter);
+            this.expectingState.values().removeIf(oldest::isAfter);
         }
     }
 

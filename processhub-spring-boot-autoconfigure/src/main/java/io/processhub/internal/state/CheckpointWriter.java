@@ -167,9 +167,9 @@ public final class CheckpointWriter {
         this.written = (this.store instanceof StateRow row && row.plain()) ? null : state;
     }
 
-    /** Return whether the state map has recorded a deletion before this history. */
+    /** Return whether the state map has recorded a deletion, and no call since. */
     public boolean followsDeletion() {
-        return this.lineage.deletedAt() > 0;
+        return this.lineage.isDeleted();
     }
 
     /** Mark all further writes as the deletion of the entity. */

@@ -126,7 +126,7 @@ public final class ChildState {
                 : MemoryBudget.ENTITY_BYTES + this.size * ((this.store instanceof StateRow own && own.plain()) ? 1 : 3);
     }
 
-    private boolean isInMap() {
+    public boolean isInMap() {
         return !(this.store instanceof StateRow);
     }
 

@@ -18,9 +18,10 @@ package io.processhub.internal.store;
  * being started
  * @param stoppedAt when the child was stopped before the start that began this history,
  * or 0 if no stop is known
+ * @param called whether a call has activated the entity since the history began
  */
 public record Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased, boolean resumed,
-        long stoppedAt) {
+        long stoppedAt, boolean called) {
 
     public static final Lineage UNKNOWN = new Lineage(0, 0, 0, 0, false);
 
@@ -28,7 +29,7 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
     public static final Lineage RELOADED = new Lineage(-1, 0, 0, 0, false);
 
     public Lineage(long origin, long deletedAt, int opener, int cluster, boolean leased) {
-        this(origin, deletedAt, opener, cluster, leased, false, 0);
+        this(origin, deletedAt, opener, cluster, leased, false, 0, false);
     }
 
     /**
@@ -37,7 +38,17 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
      */
     public Lineage startedAs(boolean hasRun, long lastStop) {
         return new Lineage(this.origin, this.deletedAt, this.opener, this.cluster, this.leased, hasRun,
-                Math.min(lastStop, this.origin));
+                Math.min(lastStop, this.origin), this.called);
+    }
+
+    public Lineage withCalled(boolean value) {
+        return new Lineage(this.origin, this.deletedAt, this.opener, this.cluster, this.leased, this.resumed,
+                this.stoppedAt, value);
+    }
+
+    /** Return whether the entity has been deleted, and not called since. */
+    public boolean isDeleted() {
+        return this.deletedAt > 0 && !this.called;
     }
 
     /** Return the lineage of the empty history that a deletion begins. */
@@ -75,7 +86,7 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
 
     Lineage openedBy(Lineage next) {
         return new Lineage(this.origin, this.deletedAt, next.opener, next.cluster, next.leased, this.resumed,
-                this.stoppedAt);
+                this.stoppedAt, this.called || next.called);
     }
 
 }

@@ -185,7 +185,7 @@ public record StateCopy(long startId, long epoch, long version, byte @Nullable [
         Lineage kept = winner.lineage;
         return new StateCopy(later.startId, keepsEpoch ? winner.epoch : loser.epoch + 1, winner.version, winner.bytes,
                 new Lineage(kept.origin(), deletedAt, keepsEpoch ? kept.opener() : 0, kept.cluster(), kept.leased(),
-                        kept.resumed(), kept.stoppedAt()),
+                        kept.resumed(), kept.stoppedAt(), kept.called()),
                 winner.last, winner.base,
                 this.discarded || other.discarded || loser.hasContent() && !loser.lineage.predates(deletedAt)
                         && !kept.followsStopOf(loser.lineage) && !winner.includes(loser),

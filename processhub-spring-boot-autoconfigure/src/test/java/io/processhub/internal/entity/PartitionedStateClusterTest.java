@@ -213,8 +213,9 @@ class PartitionedStateClusterTest {
         }
         // Otherwise the running instances would write their states again.
         this.ids.forEach((id) -> member(2).hub().stop(EntityKeys.of("memory", id).value()).join().orThrow());
-        heal();
+        this.cluster.heal();
         assertThat(this.ids).isNotEmpty();
+        await().until(() -> member(2).hub().members().size() == 3 && HazelcastBackups.areComplete(hazelcast(0)));
         awaitBalances(200);
         await().until(() -> rejectsStates || durable.stream().allMatch((id) -> member(2).hub().find(id).isEmpty()));
     }

@@ -26,12 +26,14 @@ import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.HubScheduled;
+import io.processhub.MemberId;
 import io.processhub.Ownership;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.internal.call.Calls;
+import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.entity.Reactivation;
+import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.map.StateKey;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
@@ -59,6 +61,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -76,6 +79,9 @@ class EntityLifeClusterTest {
 
     /** How many beans have been created for each child ID. */
     private static final Map<String, Integer> activations = new ConcurrentHashMap<>();
+
+    /** The members on which each entity has used its state, by child ID. */
+    private static final Map<String, Set<MemberId>> ticked = new ConcurrentHashMap<>();
 
     /** What the hung entities wait for, by entity ID. */
     private static final Map<String, CompletableFuture<Boolean>> hung = new ConcurrentHashMap<>();
@@ -181,8 +187,9 @@ class EntityLifeClusterTest {
             ids.forEach((id) -> trial.hub().entity(api, id).add(1));
             trial.awaitTicks(witness, 5);
             List<String> keys = ids.stream().map((id) -> EntityKeys.of(type, id).value()).toList();
+            await().until(() -> HazelcastBackups.areComplete(trial.victim().bean(HazelcastInstance.class)));
             trial.cluster.split(trial.victim());
-            await().until(() -> keys.stream().allMatch((key) -> activations.get(key) > 1));
+            await().until(() -> keys.stream().allMatch((key) -> ticked.getOrDefault(key, Set.of()).size() == 2));
             for (int i = 0; i < ids.size(); i++) {
                 ProcessHubTemplate side = trial.cluster.members().get(i % 2).hub();
                 String id = ids.get(i);
@@ -190,6 +197,8 @@ class EntityLifeClusterTest {
                     .ignoreExceptions()
                     .untilAsserted(() -> side.deleteEntity(api, id).join());
             }
+            // The other side learns of a deletion in the database at its next write.
+            trial.awaitTicks(witness, 10);
             trial.cluster.heal();
             trial.awaitTicks(witness, 20);
             await()
@@ -207,13 +216,24 @@ class EntityLifeClusterTest {
             String witness = trial.create(Activity.SCHEDULED);
             List<String> ids = IntStream.range(0, 12).mapToObj((i) -> trial.prefix + "late" + i).toList();
             ids.forEach((id) -> trial.hub().deleteEntity(MemoryTickerApi.class, id).join());
+            // These are created again, but store nothing.
+            List<String> recreated = ids.stream().map((id) -> id + "-quiet").toList();
+            recreated.forEach((id) -> {
+                trial.hub().deleteEntity(MemoryTickerApi.class, id).join();
+                trial.hub().entity(MemoryTickerApi.class, id).epoch();
+            });
             trial.cluster.leave(trial.victim());
-            Calls calls = trial.cluster.members().getFirst().bean(LocalHub.class).calls();
+            Object run = ReflectionTestUtils.invokeMethod(trial.cluster.members().getFirst().bean(LocalHub.class),
+                    "run");
+            HubCalls calls = ReflectionTestUtils.invokeMethod(run, "calls");
             ids.forEach((id) -> calls
                 .call(EntityKeys.of("memory-ticker", id), Reactivation.ACTIVATE, new Object[0], TestApplications.LONG)
                 .join());
             trial.awaitTicks(witness, 5);
             assertThat(ids).filteredOn((id) -> trial.stored(MemoryTickerApi.class, id).isPresent()).isEmpty();
+            await().until(() -> recreated.stream()
+                .map((id) -> EntityKeys.of("memory-ticker", id).value())
+                .allMatch(trial.cluster.members().getFirst()::runs));
         }
     }
 
@@ -556,6 +576,8 @@ class EntityLifeClusterTest {
 
         @Override
         public int add(int amount) {
+            ticked.computeIfAbsent(this.child.key().value(), (_) -> ConcurrentHashMap.newKeySet())
+                .add(this.child.member());
             return this.count.update(0, (before) -> before + amount);
         }
 
@@ -618,13 +640,18 @@ class EntityLifeClusterTest {
     @HubEntity(value = "memory-ticker", durable = false)
     static class MemoryTicker extends Base implements MemoryTickerApi {
 
+        private final boolean quiet;
+
         MemoryTicker(State<Integer> count, ChildContext<Void> child) {
             super(count, child);
+            this.quiet = child.entityId().endsWith("-quiet");
         }
 
         @Scheduled(fixedDelay = 100)
         void tick() {
-            add(1);
+            if (!this.quiet) {
+                add(1);
+            }
         }
 
     }
