@@ -128,7 +128,7 @@ final class Net implements AutoCloseable {
 
     private static void removeLeftovers() throws IOException {
         Pattern.compile(PREFIX + "(\\d+)")
-            .matcher(Shell.run(List.of("ip netns list", "ip -o link show type bridge")))
+            .matcher(Shell.run(List.of("ip netns list", "ip -br link")))
             .results()
             .filter((found) -> ProcessHandle.of(Long.parseLong(found.group(1))).isEmpty())
             .map(MatchResult::group)
@@ -142,13 +142,15 @@ final class Net implements AutoCloseable {
     }
 
     /**
-     * Remove a network and kill its processes.
+     * Remove a network and kill its processes. The links are deleted explicitly, because
+     * a socket that cannot reach its peer keeps a deleted namespace alive for minutes.
      */
     private static void remove(String name) {
         try {
             Shell.run(List.of("for ns in $(ip netns list | grep -o '^" + name + "-[0-9]*'); do",
                     "ip netns pids $ns | xargs -r kill -9 2>/dev/null || true", "ip netns del $ns", "done",
-                    "ip link del " + name + " 2>/dev/null || true"));
+                    "for link in $(ip -br link | grep -oE '^" + name + "(\\.[0-9]+)?\\b'); do",
+                    "ip link del $link 2>/dev/null || true", "done"));
         }
         catch (IOException ex) {
             System.err.println("Failed to remove network " + name + ": " + ex.getMessage());
