@@ -160,7 +160,8 @@ public final class TestJvm implements AutoCloseable {
 
         private final List<String> options = new ArrayList<>(List.of("-Xmx256m", "-Xms256m", "-XX:MetaspaceSize=256m",
                 "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
+                "-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote",
+                "--sun-misc-unsafe-memory-access=allow"));
 
         private final List<String> program;
 
