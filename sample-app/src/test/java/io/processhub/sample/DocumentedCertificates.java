@@ -14,7 +14,7 @@ final class DocumentedCertificates {
     /**
      * Return a new directory with {@code ca.crt}, {@code tls.crt} and {@code tls.key}.
      */
-    static Path create() throws IOException {
+    private static Path create() throws IOException {
         String page = Files.readString(Path.of("../docs/production/security.md"));
         int start = page.indexOf("mkdir tls");
         Path parent = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "certificates");

@@ -1,12 +1,12 @@
 package io.processhub.sample;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.processhub.support.FixedPlacement;
+import io.processhub.support.PostgresServer;
 import io.processhub.support.TestJvm;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,33 +63,28 @@ class StartIT {
         }
     }
 
-    /** The service names resolve to loopback, so each member has its own port. */
+    /** The members share this machine, so each has its own ports. */
     @Tag("long")
     @Test
-    void composeFileSettingsFormAQuorumOfThreeMembers() throws IOException {
+    void composeFileSettingsFormAClusterOfThreeMembers() throws Exception {
+        JsonNode service = JsonMapper.shared()
+            .<JsonNode>valueToTree(new Yaml().load(Files.readString(Path.of("..", "docs", "deploy", "compose.yaml"))))
+            .at("/services/app");
+        List<String> environment = new ArrayList<>();
+        service.path("environment").forEachEntry((name, value) -> environment.add(name + "=" + value.asString()));
         int port = FixedPlacement.ports();
-        String file = Files.readString(Path.of("..", "docs", "deploy", "compose.yaml"))
-            .replace("file:/tls", "file:" + DocumentedCertificates.create())
-            .replace("one:5701", "one:" + port)
-            .replace("two:5701", "two:" + (port + 1))
-            .replace("three:5701", "three:" + (port + 2));
-        Path hosts = Files.writeString(Path.of("target", "compose.hosts"), "127.0.0.1 localhost one two three\n");
         List<TestJvm> members = new ArrayList<>();
-        try {
-            for (JsonNode service : JsonMapper.shared().valueToTree(new Yaml().load(file)).path("services")) {
-                List<String> environment = new ArrayList<>();
-                service.path("environment")
-                    .forEachEntry((name, value) -> environment.add(name + "=" + value.asString()));
+        try (PostgresServer database = PostgresServer.startOrSkip()) {
+            while (members.size() < service.at("/deploy/replicas").asInt()) {
                 members.add(AotCache.jvm(SampleApplication.class)
                     .environment(environment)
-                    .options("-Djdk.net.hosts.file=" + hosts)
-                    .start("server.address=127.0.0.1", "server.port=0",
+                    .start("spring.datasource.url=" + database.url(), "server.address=127.0.0.1", "server.port=0",
+                            "processhub.cluster.bind-address=127.0.0.1",
                             "processhub.cluster.port=" + (port + members.size())));
             }
             List<Api> apis = members.stream().map(Api::of).toList();
             await().untilAsserted(() -> assertThat(apis).hasSize(3)
-                .allSatisfy((api) -> assertThat(api.get("/cluster").text()).contains("\"partitioned\":false",
-                        "\"visible\":3", "\"required\":2")));
+                .allMatch((api) -> TenantDeployment.hasMembers(api.get("/cluster").body(), 3)));
         }
         finally {
             TestJvm.kill(members);
