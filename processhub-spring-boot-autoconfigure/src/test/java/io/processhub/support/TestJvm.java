@@ -78,14 +78,15 @@ public final class TestJvm implements AutoCloseable {
 
     /**
      * Return the warnings and errors in a log, except those that the environment causes:
-     * a stall of the machine, and Hazelcast's test JAR on the class path.
+     * a stall of the machine, a machine without a network, and Hazelcast's test JAR on
+     * the class path.
      */
     public static Stream<String> warnings(CharSequence log) {
         return log.toString()
             .lines()
             .filter((line) -> line.contains("WARN") || line.contains("ERROR"))
             .filter((line) -> !line.contains("This member did not run for")
-                    && !line.contains("Classpath misconfiguration"));
+                    && !line.contains("Unable to retrieve localhost") && !line.contains("Classpath misconfiguration"));
     }
 
     public String log() {
