@@ -32,6 +32,9 @@ public final class MembershipView {
      */
     public static final Duration SILENCE = Duration.ofSeconds(10);
 
+    /** How long the hello of a member that returns from a partition normally takes. */
+    public static final Duration RETURN_TIME = Duration.ofSeconds(2);
+
     private final Map<String, Member> byNode = new HashMap<>();
 
     private final Departures departures = new Departures();
@@ -62,6 +65,9 @@ public final class MembershipView {
     private volatile Roster roster;
 
     private Instant lastArrival = Instant.EPOCH;
+
+    /** When a node last joined that may run a lost member. */
+    private Instant returnsExpectedAt = Instant.EPOCH;
 
     private final Map<MemberId, MemberProfile> profiles = new HashMap<>();
 
@@ -135,7 +141,22 @@ public final class MembershipView {
      * down, because its claims may arrive before its hello message.
      */
     public boolean isDown(MemberId id, Instant now) {
-        return !isPresent(id) && (this.departures.has(id) || this.departures.isUnknownSince(id, now, SILENCE));
+        return !isPresent(id) && (this.departures.has(id) || this.departures.isUnknownSince(id, now, SILENCE))
+                && !mayBeReturning(id, now);
+    }
+
+    /**
+     * Stop considering lost members down until the nodes that have just joined have
+     * introduced themselves, for at most {@link #RETURN_TIME}. After a partition, their
+     * claims can arrive before their hello messages.
+     */
+    public void expectReturns(Instant now) {
+        this.returnsExpectedAt = now;
+    }
+
+    private boolean mayBeReturning(MemberId id, Instant now) {
+        return !this.allNodesKnown && now.isBefore(this.returnsExpectedAt.plus(RETURN_TIME))
+                && departure(id).isBefore(this.returnsExpectedAt) && !this.departures.hasLeftPermanently(id);
     }
 
     /** Return those of the given members that were present and have left. */

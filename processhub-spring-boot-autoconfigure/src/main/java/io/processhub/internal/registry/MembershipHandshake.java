@@ -1,6 +1,7 @@
 package io.processhub.internal.registry;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -89,6 +90,13 @@ public final class MembershipHandshake {
         }
     }
 
+    /** A node that has introduced a member has already caused a new decision. */
+    private void endWaitForReturns() {
+        if (this.member.membership().others().size() < this.member.membership().otherNodes().size()) {
+            this.changed.run();
+        }
+    }
+
     private void hello(String node, boolean answer) {
         this.member.send(node,
                 new Message.Hello(this.member.membership().self(), answer, this.voting.knowsVoterSetExists(),
@@ -107,6 +115,13 @@ public final class MembershipHandshake {
         }
         boolean renamed = !formerNode.equals(signal.self());
         this.member.rejoining().nodesChanged(renamed);
+        // Under a quorum strategy, leases already protect the claims of a returning
+        // member.
+        if (!this.voting.isRequired() && !formerNodes.containsAll(this.member.membership().otherNodes())
+                && this.member.membership().missesMember(Instant.EPOCH)) {
+            this.member.membership().expectReturns(this.member.now());
+            this.member.later(MembershipView.RETURN_TIME, this::endWaitForReturns);
+        }
         this.member.membership()
             .otherNodes()
             .stream()

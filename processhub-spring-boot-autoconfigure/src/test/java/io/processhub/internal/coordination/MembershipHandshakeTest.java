@@ -1,13 +1,18 @@
 package io.processhub.internal.coordination;
 
+import java.time.Duration;
 import java.util.List;
 
 import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.RegistryCommand;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.processhub.internal.coordination.CoordinatorHarness.A;
 import static io.processhub.internal.coordination.CoordinatorHarness.B;
@@ -31,6 +36,24 @@ class MembershipHandshakeTest {
         assertThat(one.published(ProcessHubEvent.class)).containsSubsequence(new ProcessHubEvent.MemberJoined(B),
                 new ProcessHubEvent.MemberJoined(C),
                 new ProcessHubEvent.RedistributionStarted(List.of(B.id(), C.id()), List.of()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void claimsOfALostMemberWaitBrieflyForTheHelloOfANewNode(boolean returns) {
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        one.nodes(A);
+        one.advance(Duration.ofSeconds(1));
+        one.nodes(A, B);
+        one.runsOn(B, 10);
+        if (returns) {
+            one.receive(hello(B));
+        }
+        assertThat(one.take(Effect.CallMap.class)).isEmpty();
+        one.tickAfter(MembershipView.RETURN_TIME);
+        assertThat(one.take(Effect.CallMap.class)).flatExtracting(Effect.CallMap::commands)
+            .filteredOn(RegistryCommand.Take.class::isInstance)
+            .hasSize(returns ? 0 : 10);
     }
 
     @Test
