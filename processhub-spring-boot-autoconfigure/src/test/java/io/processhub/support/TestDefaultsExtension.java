@@ -2,6 +2,7 @@ package io.processhub.support;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.NoSuchElementException;
 
 import io.processhub.internal.json.ValueJson;
 import org.awaitility.Awaitility;
@@ -23,6 +24,8 @@ public final class TestDefaultsExtension
         Awaitility.setDefaultTimeout(TestApplications.LONG);
         Awaitility.setDefaultPollDelay(Duration.ZERO);
         Awaitility.setDefaultPollInterval(Duration.ofMillis(Long.getLong("tests.poll-millis", 25)));
+        // A condition may read a record that has not reached this member yet.
+        Awaitility.ignoreExceptionByDefault(NoSuchElementException.class);
         // An exception on a thread of a killed member would otherwise fail whichever test
         // is waiting at that moment.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
