@@ -159,9 +159,14 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
     public void register(InetSocketAddress self) {
         this.address = ListedMembers.format(self.getHostString().replaceFirst("%.*", ""), self.getPort());
         tryBeat();
+        // After a restore, the running members need an interval to write their rows
+        // again.
+        boolean restored = this.heartbeat.hasFoundStaleRows();
         try {
-            Polling.await(() -> listening().anyMatch((peer) -> peer.alive() && !peer.row().entry().node().isEmpty())
-                    || listening().noneMatch(DatabaseDirectory::isUndecided), PROOF_OF_LIFE);
+            Polling.await(
+                    () -> listening().anyMatch((peer) -> peer.alive() && !peer.row().entry().node().isEmpty())
+                            || !restored && listening().noneMatch(DatabaseDirectory::isUndecided),
+                    restored ? PROOF_OF_LIFE.plus(INTERVAL) : PROOF_OF_LIFE);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();

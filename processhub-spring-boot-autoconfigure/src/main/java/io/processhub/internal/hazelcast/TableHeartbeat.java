@@ -59,6 +59,8 @@ final class TableHeartbeat implements AutoCloseable {
 
     private boolean written;
 
+    private volatile boolean foundStale;
+
     /**
      * Another member's row, and the {@link System#nanoTime()} at which this member first
      * read that version of it.
@@ -107,6 +109,7 @@ final class TableHeartbeat implements AutoCloseable {
             .limit(MAX_DELETIONS)
             .toList();
         if (!stale.isEmpty()) {
+            this.foundStale = true;
             this.table.delete(stale);
         }
     }
@@ -126,6 +129,14 @@ final class TableHeartbeat implements AutoCloseable {
 
     private boolean isOverdue(long since) {
         return System.nanoTime() - since > MISSED_BEATS * this.interval.toNanos();
+    }
+
+    /**
+     * Return whether the table had rows that a running member would have deleted. Either
+     * no member runs, or the table has just been restored.
+     */
+    boolean hasFoundStaleRows() {
+        return this.foundStale;
     }
 
     /** Return the other rows of the last successful read. */
