@@ -393,8 +393,6 @@
                   <!-- The project does not use Java serialization, and dependencies may refer to annotations that are not on the
                        class path. -->
                   <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-                <!-- The analysis runs long enough for C2, which uses the idle core. -->
-                <arg>-J-XX:TieredStopAtLevel=4</arg>
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>

@@ -101,7 +101,7 @@ final class DatabaseMaintenance implements DueWork.Source {
             this.registry.suspectAll();
             this.sweepDue = oldest;
         }
-        // The views receive the outdated records of a merge only after the members.
+        // Compare again later, because a merge adds records after its members join.
         if (!current.equals(this.members)) {
             this.pollsUntilRecheck = RECHECK_POLLS;
         }

@@ -66,7 +66,7 @@ public final class MembershipView {
 
     private Instant lastArrival = Instant.EPOCH;
 
-    /** When a node last joined that may run a lost member. */
+    /** When a node last joined while a member was missing. */
     private Instant returnsExpectedAt = Instant.EPOCH;
 
     private final Map<MemberId, MemberProfile> profiles = new HashMap<>();

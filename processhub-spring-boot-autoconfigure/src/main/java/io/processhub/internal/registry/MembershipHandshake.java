@@ -90,7 +90,7 @@ public final class MembershipHandshake {
         }
     }
 
-    /** A node that has introduced a member has already caused a new decision. */
+    /** Reconcile again, unless the hello of every node has already caused that. */
     private void endWaitForReturns() {
         if (this.member.membership().others().size() < this.member.membership().otherNodes().size()) {
             this.changed.run();
