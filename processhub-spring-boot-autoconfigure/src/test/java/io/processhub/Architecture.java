@@ -42,6 +42,8 @@ import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.AdmissionPolicy;
 import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.time.Polling;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.CallTransaction;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.LoggerFactory;
@@ -78,6 +80,7 @@ final class Architecture {
     private static Map<String, List<String>> table() {
         Map<String, List<String>> table = new LinkedHashMap<>();
         table.put("", List.of());
+        table.put("time", List.of());
         DECISIONS.forEach((name) -> table.put(name, List.of("")));
         table.put("protocol", List.of("", "distribution", "restart"));
         table.put("quorum", List.of("", "protocol"));
@@ -123,6 +126,7 @@ final class Architecture {
         table.put("actuate", List.of("", "restart", "runtime", "store", "state", "protocol", "monitor", "mailbox",
                 "entity", "message", "query", "hub", "schedule", "metrics"));
         table.replaceAll((_, used) -> used.contains("runtime") ? with(used, "logging") : used);
+        table.replaceAll((name, used) -> (name.isEmpty() || name.equals("time")) ? used : with(used, "time"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));
         table.put("test", List.copyOf(table.keySet()));
@@ -279,8 +283,8 @@ final class Architecture {
     static ArchRule noClockOrRandomTypes() {
         return noClasses().that(pure())
             .should()
-            .dependOnClassesThat(belongToAnyOf(Clock.class, InstantSource.class, Random.class, SplittableRandom.class,
-                    SecureRandom.class, ThreadLocalRandom.class)
+            .dependOnClassesThat(belongToAnyOf(Time.class, Polling.class, Clock.class, InstantSource.class,
+                    Random.class, SplittableRandom.class, SecureRandom.class, ThreadLocalRandom.class)
                 .or(resideInAPackage("java.util.random")));
     }
 

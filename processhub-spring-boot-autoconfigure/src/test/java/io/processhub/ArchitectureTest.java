@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -81,6 +82,13 @@ class ArchitectureTest {
                 Architecture.applicationCodeRunsOnIsolatedThreads(), Architecture.everyPackageIsNullMarked(),
                 Architecture.hazelcastIsNamedWhereItIs(), Architecture.constructorsTakeWhatTheyNeed())
             .map((rule) -> Named.of(rule.getDescription(), rule));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyTheOwnersHandleAConcern(Concern concern) {
+        concern.rule().check(CLASSES);
+        theRuleFindsWhoBreaksIt(concern.rule(), RuleBreakers.OwnsNothing.class);
     }
 
     @ParameterizedTest(name = "{1} breaks: {0}")

@@ -1,5 +1,7 @@
 package io.processhub;
 
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -7,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Timer;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -227,6 +230,14 @@ final class RuleBreakers {
 
         void shuffle(List<String> list) {
             Collections.shuffle(list);
+        }
+
+    }
+
+    static final class OwnsNothing {
+
+        List<Object> all() throws SQLException {
+            return List.of(System.nanoTime(), new Timer(), new ThreadLocal<>(), DriverManager.getConnection(""));
         }
 
     }

@@ -12,8 +12,8 @@ import io.processhub.internal.actuate.ReactiveDashboardHeaders;
 import io.processhub.internal.actuate.ServletDashboardHeaders;
 import io.processhub.internal.actuate.UnknownParameterAdvisor;
 import io.processhub.internal.hub.HubParts;
-import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.time.MonotonicClock;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;

@@ -12,6 +12,7 @@ import io.processhub.ChildRecord;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.JdbcChildTable;
 import io.processhub.internal.store.jdbc.SqlExecutor;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.RegistryStore;
 
 /**
@@ -37,7 +38,7 @@ public final class JdbcRegistryStore implements RegistryStore {
     public JdbcRegistryStore(DataSource database, DurableTables tables, String hubId, Set<ChildKey> retainedKeys,
             Duration limit) {
         this.table = new JdbcChildTable(new SqlExecutor(database, limit), tables.children(), hubId, retainedKeys,
-                new WriteMonitor(System::nanoTime));
+                new WriteMonitor(Time::nanos));
     }
 
     @Override

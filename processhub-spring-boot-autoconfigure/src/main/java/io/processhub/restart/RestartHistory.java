@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 import io.processhub.RestartPolicy;
-import io.processhub.RestartPolicy.Backoff;
 import io.processhub.RestartPolicy.Mode;
+import io.processhub.internal.time.Backoff;
 
 /**
  * Tracks the restarts of one child on one member. The delay grows with each restart, and
@@ -92,10 +92,9 @@ public final class RestartHistory {
      * by up to the fraction {@code jitter}.
      */
     Duration delay(int attempt) {
-        Backoff backoff = this.policy.backoff();
-        double nanos = backoff.initial().toNanos() * Math.pow(backoff.multiplier(), attempt);
-        double capped = Math.min(nanos, (double) backoff.max().toNanos());
-        return Duration.ofNanos((long) (capped * (1 + backoff.jitter() * spread(attempt))));
+        RestartPolicy.Backoff policy = this.policy.backoff();
+        long nanos = new Backoff(policy.initial(), policy.multiplier(), policy.max()).delay(attempt + 1).toNanos();
+        return Duration.ofNanos((long) (nanos * (1 + policy.jitter() * spread(attempt))));
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,9 +81,9 @@ final class ManualTime {
     }
 
     private boolean awaitRest(Duration patience) throws InterruptedException {
-        long giveUp = System.nanoTime() + patience.toNanos();
+        long giveUp = Time.after(patience);
         while (!this.ended && !this.sleeping.containsKey(this.child)) {
-            long left = giveUp - System.nanoTime();
+            long left = giveUp - Time.nanos();
             if (left <= 0) {
                 return false;
             }

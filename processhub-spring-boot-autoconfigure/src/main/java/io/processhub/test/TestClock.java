@@ -9,6 +9,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.processhub.internal.time.Time;
+
 /**
  * A clock that advances only when a test says so. Pass it to {@link ChildTestKit#clock}
  * or {@link ClusterTestKit#clock}, or define it as the {@link Clock} bean of a test
@@ -22,7 +24,7 @@ public final class TestClock extends Clock {
 
     /** Create a clock in UTC that stands at the current time, in whole seconds. */
     public TestClock() {
-        this(Instant.now().truncatedTo(ChronoUnit.SECONDS));
+        this(Time.now().truncatedTo(ChronoUnit.SECONDS));
     }
 
     /**

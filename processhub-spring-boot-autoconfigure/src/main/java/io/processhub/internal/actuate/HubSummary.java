@@ -17,6 +17,7 @@ import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageLimits;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -138,7 +139,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
             .forEach(
                     (peer, cause) -> warnings.add(new Warning("The TLS settings of " + peer + " do not match", cause)));
         Instant expiry = tls.certificateExpiry();
-        if (expiry != null && expiry.isBefore(Instant.now().plus(EXPIRY_WARNING))) {
+        if (expiry != null && expiry.isBefore(Time.now().plus(EXPIRY_WARNING))) {
             warnings.add(
                     new Warning("This member's TLS certificate must be replaced", "It is valid until " + expiry + "."));
         }

@@ -5,6 +5,7 @@ import java.util.Map;
 
 import io.processhub.Hub;
 import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.time.Time;
 
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
@@ -34,7 +35,7 @@ public final class TlsHealth {
         if (blockedBy != null) {
             result.withDetail("reason", "this member does not start the hub because " + blockedBy);
         }
-        else if (health.getStatus().equals(Status.UP) && expiry != null && expiry.isBefore(Instant.now())
+        else if (health.getStatus().equals(Status.UP) && expiry != null && expiry.isBefore(Time.now())
                 && !mismatches.isEmpty() && hub.members().size() == 1) {
             result.outOfService()
                 .withDetail("reason", "this member cannot rejoin its peers because its certificate has expired");

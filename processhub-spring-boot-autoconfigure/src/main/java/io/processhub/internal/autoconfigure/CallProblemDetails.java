@@ -7,7 +7,7 @@ import io.processhub.HubNotRunningException;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.NoQuorumException;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,7 +33,7 @@ final class CallProblemDetails {
     private static final Set<String> DENIALS = Set.of("org.springframework.security.access.AccessDeniedException",
             "org.springframework.security.core.AuthenticationException");
 
-    private final LogRateLimiter failures = new LogRateLimiter();
+    private final LogThrottle failures = new LogThrottle(log);
 
     @ExceptionHandler
     ResponseEntity<ProblemDetail> callFailed(ChildCallException ex) {
@@ -67,9 +67,8 @@ final class CallProblemDetails {
 
     private ResponseEntity<ProblemDetail> respond(HttpStatus status, boolean notExecuted, boolean retrySafe,
             RuntimeException ex) {
-        String suppressed = status.is5xxServerError() ? this.failures.next(status, System.nanoTime()) : null;
-        if (suppressed != null) {
-            log.warn("Responding with status {}{}: {}", status.value(), suppressed, ex.getMessage());
+        if (status.is5xxServerError()) {
+            this.failures.warn(status, "Responding with status {}: {}", status.value(), ex.getMessage());
         }
         ProblemDetail problem = ProblemDetail.forStatusAndDetail(status, switch (status) {
             case NOT_FOUND -> "The addressed object does not exist.";

@@ -2,19 +2,18 @@ package io.processhub.internal.autoconfigure;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 import io.processhub.internal.hazelcast.DatabaseDirectory;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
-import io.processhub.internal.runtime.Polling;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.StartupWait;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -39,6 +38,8 @@ final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener
 
     private static final Duration CHILDREN_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
     private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(15);
 
     private final @Nullable DatabaseDirectory directory;
@@ -47,7 +48,7 @@ final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener
 
     private final ConfigurableApplicationContext context;
 
-    private volatile @Nullable ScheduledExecutorService monitor;
+    private volatile @Nullable Job monitor;
 
     private volatile boolean started;
 
@@ -85,17 +86,16 @@ final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener
         if (!this.started && this.context.containsLocalBean("springApplicationArguments")) {
             hubs.forEach((hub) -> hub.setStartupThread(Thread.currentThread()));
         }
-        ScheduledExecutorService executor = Executors
-            .newSingleThreadScheduledExecutor(Threads.platform("processhub-readiness"));
-        this.monitor = executor;
-        this.context.getBeanProvider(ApplicationAvailability.class)
-            .ifUnique((availability) -> executor.scheduleWithFixedDelay(() -> {
-                boolean lacksQuorum = hubs.stream().anyMatch((hub) -> hub.isAlive() && !hub.quorum().held());
-                update(hubs.stream().anyMatch((hub) -> hub.isAlive() && hub.isCutOff())
-                        || lacksQuorum && (members.problem() != null || members.hasOutsiders()
-                                || hubs.stream().anyMatch(LocalHub::isMerging)),
-                        availability);
-            }, 1, 1, TimeUnit.SECONDS));
+        ApplicationAvailability availability = this.context.getBeanProvider(ApplicationAvailability.class)
+            .getIfUnique();
+        Job job = Job.every(INTERVAL, "update the readiness", () -> {
+            boolean lacksQuorum = hubs.stream().anyMatch((hub) -> hub.isAlive() && !hub.quorum().held());
+            update(hubs.stream().anyMatch((hub) -> hub.isAlive() && hub.isCutOff())
+                    || lacksQuorum && (members.problem() != null || members.hasOutsiders()
+                            || hubs.stream().anyMatch(LocalHub::isMerging)),
+                    Objects.requireNonNull(availability));
+        }).blocking();
+        this.monitor = (availability != null) ? job.start(Scheduler.WATCHDOG, INTERVAL) : job;
     }
 
     private static boolean isJoining(LocalHub hub, DatabaseDirectory members) {
@@ -158,7 +158,7 @@ final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener
 
     @Override
     public void stop() {
-        Optional.ofNullable(this.monitor).ifPresent(ScheduledExecutorService::shutdown);
+        Optional.ofNullable(this.monitor).ifPresent(Job::cancel);
         this.monitor = null;
     }
 

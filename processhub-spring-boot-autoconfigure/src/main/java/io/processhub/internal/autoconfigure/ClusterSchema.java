@@ -20,6 +20,7 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.store.jdbc.Dialect;
+import io.processhub.internal.time.Time;
 
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
@@ -41,7 +42,7 @@ record ClusterSchema(DataSource database, DurableTables tables) {
      * return its URL.
      */
     String awaitDatabase() {
-        long end = System.nanoTime() + CONNECT_TIMEOUT.toNanos();
+        long end = Time.after(CONNECT_TIMEOUT);
         try (StartupWait wait = StartupWait.begin("for the database (up to 30 s)")) {
             while (true) {
                 try (Connection connection = this.database.getConnection()) {
@@ -49,7 +50,7 @@ record ClusterSchema(DataSource database, DurableTables tables) {
                 }
                 catch (SQLException ex) {
                     if (!String.valueOf(ex.getSQLState()).matches("08.*|57P03") || wait.isInterrupted()
-                            || System.nanoTime() - end > 0) {
+                            || Time.hasPassed(end)) {
                         throw new HubStartException(
                                 "This member needs the database to join its cluster, but cannot connect: "
                                         + FailureText.withRoot(ex),

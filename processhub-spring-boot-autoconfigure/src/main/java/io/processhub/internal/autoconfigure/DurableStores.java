@@ -7,6 +7,7 @@ import com.hazelcast.config.Config;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.MonitoredStores;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 
@@ -21,7 +22,7 @@ record DurableStores(RegistryStore registry, DurableStates states, Duration chec
 
     static DurableStores monitored(RegistryStore registry, DurableStates states, Duration checkpointDelay,
             List<String> applicationBeans) {
-        MonitoredStores stores = new MonitoredStores(registry, states, new WriteMonitor(System::nanoTime));
+        MonitoredStores stores = new MonitoredStores(registry, states, new WriteMonitor(Time::nanos));
         return new DurableStores(stores, stores, checkpointDelay, applicationBeans, stores.monitor());
     }
 

@@ -1,11 +1,12 @@
 package io.processhub.internal.autoconfigure;
 
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Optional;
 
 import io.processhub.internal.hub.HubParts;
-import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
@@ -25,9 +26,7 @@ public final class HubReadiness implements ApplicationListener<ContextRefreshedE
 
     private final ConfigurableApplicationContext context;
 
-    private final AtomicBoolean publishing = new AtomicBoolean();
-
-    private volatile @Nullable Runnable check;
+    private volatile @Nullable Job check;
 
     HubReadiness(ConfigurableApplicationContext context) {
         this.context = context;
@@ -37,33 +36,25 @@ public final class HubReadiness implements ApplicationListener<ContextRefreshedE
     public void onApplicationEvent(ContextRefreshedEvent event) {
         if (event.getApplicationContext() == this.context && this.check == null) {
             List<HubParts> hubs = List.copyOf(this.context.getBeansOfType(HubParts.class, false, false).values());
-            this.context.getBeanProvider(ApplicationAvailability.class).ifUnique((availability) -> {
-                Runnable task = () -> check(hubs, availability);
-                this.check = task;
-                VirtualThreadSchedulerTuner.INSTANCE.add(task);
-            });
+            this.context.getBeanProvider(ApplicationAvailability.class)
+                .ifUnique((availability) -> this.check = Job
+                    .every(Duration.ofMillis(500), "withdraw the readiness", () -> check(hubs, availability))
+                    .blocking()
+                    .start(Scheduler.WATCHDOG));
         }
     }
 
     private void check(List<HubParts> hubs, ApplicationAvailability availability) {
         if (availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC && !this.context.isClosed()
                 && hubs.stream()
-                    .anyMatch((parts) -> parts.lifecycle().isRunning() && parts.hub().endedBecause().isPresent())
-                && this.publishing.compareAndSet(false, true)) {
-            // The application's listeners must not block the monitoring thread.
-            Threads.virtual("processhub-readiness").start(() -> {
-                AvailabilityChangeEvent.publish(this.context, ReadinessState.REFUSING_TRAFFIC);
-                this.publishing.set(false);
-            });
+                    .anyMatch((parts) -> parts.lifecycle().isRunning() && parts.hub().endedBecause().isPresent())) {
+            AvailabilityChangeEvent.publish(this.context, ReadinessState.REFUSING_TRAFFIC);
         }
     }
 
     @Override
     public void destroy() {
-        Runnable task = this.check;
-        if (task != null) {
-            VirtualThreadSchedulerTuner.INSTANCE.remove(task);
-        }
+        Optional.ofNullable(this.check).ifPresent(Job::cancel);
     }
 
 }

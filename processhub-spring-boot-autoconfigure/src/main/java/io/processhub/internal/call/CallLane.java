@@ -17,6 +17,7 @@ import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.OutgoingCall;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,7 +95,7 @@ final class CallLane {
     CallLane(LongSupplier numbers) {
         this.numbers = numbers;
         this.round = numbers.getAsLong();
-        this.notBefore = System.nanoTime();
+        this.notBefore = Time.nanos();
     }
 
     /** A batch of calls that is ready to be sent to a member. */
@@ -199,11 +200,11 @@ final class CallLane {
     synchronized void endActivation(@Nullable Claim claim, @Nullable String problem) {
         this.activating = false;
         if (problem != null) {
-            hold("the entity could not be activated: " + problem, System.nanoTime());
+            hold("the entity could not be activated: " + problem, Time.nanos());
         }
         else {
             this.hint = claim;
-            this.notBefore = System.nanoTime();
+            this.notBefore = Time.nanos();
         }
     }
 
@@ -253,9 +254,9 @@ final class CallLane {
         }
         this.hint = holder;
         this.redirected = true;
-        hold(reason, System.nanoTime());
+        hold(reason, Time.nanos());
         if (holder != null && !holder.member().equals(this.sentTo) && this.hops++ < MAX_REDIRECTS) {
-            this.notBefore = System.nanoTime();
+            this.notBefore = Time.nanos();
         }
         else {
             this.hops = 0;

@@ -21,6 +21,7 @@ import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +109,7 @@ final class CallLanes implements CallReplies {
         LoadShedding load = sheddingFor(call, total);
         LongConsumer admitted = (load != null)
                 ? load.admit(call.key(), Thread.currentThread().isVirtual() ? Thread.currentThread().threadId() : 0,
-                        System.nanoTime(), call.nanosLeft())
+                        Time.nanos(), call.nanosLeft())
                 : null;
         if (load != null && admitted == null) {
             call.reject(
@@ -121,7 +122,7 @@ final class CallLanes implements CallReplies {
             lane.pendingBytes().addAndGet(-size);
             this.pendingBytes.addAndGet(-size);
             if (admitted != null) {
-                admitted.accept(System.nanoTime());
+                admitted.accept(Time.nanos());
             }
         });
         return true;
@@ -131,7 +132,7 @@ final class CallLanes implements CallReplies {
     private @Nullable LoadShedding sheddingFor(OutgoingCall call, long pending) {
         if (pending >= (long) LoadShedding.MIN_PENDING * IncomingArguments.CALL_OVERHEAD) {
             return this.shedding.computeIfAbsent(call.method(),
-                    (_) -> new LoadShedding(System.nanoTime(), Math.max(LoadShedding.MIN_PENDING,
+                    (_) -> new LoadShedding(Time.nanos(), Math.max(LoadShedding.MIN_PENDING,
                             Math.max(this.maxPendingBytes, Runtime.getRuntime().maxMemory() / 4) / CALLER_BYTES)));
         }
         LoadShedding known = this.shedding.get(call.method());
@@ -140,7 +141,7 @@ final class CallLanes implements CallReplies {
 
     private void sendReady(ChildKey key, CallLane lane) {
         while (lane.hasCallsToSend()) {
-            long now = System.nanoTime();
+            long now = Time.nanos();
             if (!lane.isReady(now)) {
                 return;
             }
@@ -152,8 +153,8 @@ final class CallLanes implements CallReplies {
      * Send the first attempt for a passivated entity to its owner. If that returns the
      * calls, they wait here for a start request.
      */
-    private CallRoutes.Route route(ChildKey key, CallLane lane, long now) {
-        if (this.routes.rejoining().test(now)) {
+    private CallRoutes.Route route(ChildKey key, CallLane lane) {
+        if (this.routes.rejoining().getAsBoolean()) {
             return new CallRoutes.Route.Held(
                     "this member is not in contact with the cluster yet, or was paused or cut off");
         }
@@ -164,7 +165,7 @@ final class CallLanes implements CallReplies {
     }
 
     private void step(ChildKey key, CallLane lane, long now) {
-        switch (route(key, lane, now)) {
+        switch (route(key, lane)) {
             case CallRoutes.Route.To to -> {
                 this.registryLookups.remove(key);
                 abandonAfterRejoining();
@@ -240,7 +241,7 @@ final class CallLanes implements CallReplies {
      * Retry delayed calls, and fail those that have timed out or whose target is down.
      */
     void sweep() {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         boolean quorum = this.routes.hasQuorum();
         abandonAfterRejoining();
         this.lanes.forEach((key, lane) -> {

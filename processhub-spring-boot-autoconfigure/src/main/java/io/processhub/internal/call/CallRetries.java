@@ -13,27 +13,27 @@ import io.processhub.HubNotRunningException;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.mailbox.IdempotencyKey;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Backoff;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Retries a call with an idempotency key while its outcome is unknown.
  *
- * @param deadline the {@link System#nanoTime()} at which the call times out
+ * @param deadline the {@link Time#nanos()} at which the call times out
  * @param send makes one attempt
  */
 record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nullable Object>> send) {
 
-    private static final long FIRST_PAUSE = Duration.ofMillis(20).toNanos();
-
-    private static final long MAX_PAUSE = Duration.ofMillis(500).toNanos();
+    private static final Backoff PAUSES = Backoff.doubling(Duration.ofMillis(20), Duration.ofMillis(500));
 
     private static final Executor THREADS = Threads.virtual("processhub-retry")::start;
 
     CompletableFuture<@Nullable Object> start(IdempotencyKey key) {
-        return attempt(key, FIRST_PAUSE, null);
+        return attempt(key, 1, null);
     }
 
-    private CompletableFuture<@Nullable Object> attempt(IdempotencyKey key, long pause,
+    private CompletableFuture<@Nullable Object> attempt(IdempotencyKey key, int number,
             @Nullable ChildCallException earlier) {
         return this.send.apply(key).exceptionallyCompose((thrown) -> {
             Throwable cause = (thrown instanceof CompletionException && thrown.getCause() != null) ? thrown.getCause()
@@ -47,10 +47,11 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
             ChildCallException failure = (mayHaveRun && last.reason() == Reason.CHILD_STOPPED) ? new ChildCallException(
                     last.key(), last.reason(), String.valueOf(last.getMessage()), null, false, true) : last;
             boolean unknown = failure.reason() == Reason.MEMBER_GONE || failure.reason() == Reason.CHILD_STOPPED;
-            if (unknown && this.deadline - System.nanoTime() > pause) {
+            long pause = PAUSES.delay(number).toNanos();
+            if (unknown && this.deadline - Time.nanos() > pause) {
                 return CompletableFuture.runAsync(() -> {
                 }, CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, THREADS))
-                    .thenCompose((_) -> attempt(key.retried(), Math.min(2 * pause, MAX_PAUSE), failure));
+                    .thenCompose((_) -> attempt(key.retried(), number + 1, failure));
             }
             return CompletableFuture
                 .failedFuture((earlier == null || unknown || failure instanceof IdempotencyConflictException) ? failure

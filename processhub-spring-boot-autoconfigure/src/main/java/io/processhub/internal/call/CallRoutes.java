@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
@@ -27,14 +26,13 @@ import org.jspecify.annotations.Nullable;
  * might not contain it yet
  * @param activatingMember returns the other member that activates an entity when it
  * receives a call, or {@code null} if this member has to send a start request
- * @param rejoining tests whether the view may be outdated after a pause or an eviction,
- * given {@link System#nanoTime()}
+ * @param rejoining tests whether the view may be outdated after a pause or an eviction
  */
 public record CallRoutes(MemberId self, Function<ChildKey, @Nullable ChildRecord> records,
         Supplier<List<Member>> members, BooleanSupplier quorum,
         Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry,
         Function<ChildKey, CompletionStage<@Nullable Claim>> activator,
-        Function<ChildKey, @Nullable MemberId> activatingMember, LongPredicate rejoining) {
+        Function<ChildKey, @Nullable MemberId> activatingMember, BooleanSupplier rejoining) {
 
     /** The result of routing a call. */
     sealed interface Route {

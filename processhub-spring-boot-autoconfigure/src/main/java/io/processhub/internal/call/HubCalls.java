@@ -11,10 +11,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -37,7 +33,8 @@ import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
@@ -52,8 +49,6 @@ import tools.jackson.core.JacksonException;
 public final class HubCalls implements ChildClient.Caller {
 
     private static final Logger log = EscapingLogger.of(HubCalls.class);
-
-    private static final long SWEEP_MILLIS = 20;
 
     private static final Duration CONTROL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -90,9 +85,7 @@ public final class HubCalls implements ChildClient.Caller {
      */
     private final Queue<RemoteReplies> pendingAcks = new ConcurrentLinkedQueue<>();
 
-    private final ScheduledThreadPoolExecutor sweeper;
-
-    private final AtomicBoolean sweepScheduled = new AtomicBoolean();
+    private final Job job = Job.onDemand(Duration.ofMillis(20), "process the pending calls", this::sweep);
 
     /**
      * Create an instance for a hub that has not started yet.
@@ -114,34 +107,14 @@ public final class HubCalls implements ChildClient.Caller {
         this.gate = gate;
         this.lanes = new CallLanes(routes, this::dispatch, firstNumber, maxPendingBytes);
         this.replicas = new ReplicaCalls(routes, this::dispatch, firstNumber);
-        this.sweeper = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + hubId + "-calls"),
-                new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /**
-     * Schedule the next check for calls to retry, time out or acknowledge, unless one is
-     * already scheduled. These checks run only while calls are pending.
-     */
-    private void scheduleSweep() {
-        if (!this.sweepScheduled.get() && !this.sweepScheduled.getAndSet(true)) {
-            this.sweeper.schedule(this::runSweep, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
-        }
+    public Job job() {
+        return this.job;
     }
 
-    private void runSweep() {
-        this.sweepScheduled.set(false);
-        try {
-            sweep();
-        }
-        catch (RuntimeException | Error ex) {
-            log.error("Failed to process pending child calls; will retry.", ex);
-        }
-        if (!this.lanes.isEmpty() || !this.replicas.isEmpty() || !this.pendingAcks.isEmpty()) {
-            scheduleSweep();
-        }
-    }
-
-    private void sweep() {
+    /** Retry, time out or acknowledge calls, and return whether any are pending. */
+    private boolean sweep() {
         for (RemoteReplies replies = this.pendingAcks.poll(); replies != null; replies = this.pendingAcks.poll()) {
             replies.acknowledge();
         }
@@ -149,6 +122,7 @@ public final class HubCalls implements ChildClient.Caller {
         failUndeliverableCalls();
         this.replicas.sweep();
         this.incoming.evictBarriers();
+        return !this.lanes.isEmpty() || !this.replicas.isEmpty() || !this.pendingAcks.isEmpty();
     }
 
     /**
@@ -170,10 +144,6 @@ public final class HubCalls implements ChildClient.Caller {
     public void failAll(ProcessHubException reason) {
         this.lanes.failAll(reason);
         this.replicas.failAll(reason);
-    }
-
-    public void close() {
-        this.sweeper.shutdownNow();
     }
 
     /**
@@ -206,7 +176,7 @@ public final class HubCalls implements ChildClient.Caller {
                     batch.target() + " is down");
             return;
         }
-        long now = System.nanoTime();
+        long now = Time.nanos();
         List<CallMessage.Call> calls = new ArrayList<>(batch.calls().size());
         batch.calls().forEach((number, call) -> calls.add(call.toMessage(number, now)));
         this.cluster.send(target,
@@ -246,7 +216,7 @@ public final class HubCalls implements ChildClient.Caller {
 
     private void acknowledgeSoon(RemoteReplies replies) {
         this.pendingAcks.add(replies);
-        scheduleSweep();
+        this.job.wake();
     }
 
     private static CallResult outcome(CallMessage.CallResponse answered) {
@@ -324,14 +294,14 @@ public final class HubCalls implements ChildClient.Caller {
                     : IncomingArguments.of(args, method.parameters(), this.incoming.json(), near);
             ChildObserver.ObservedCall sending = this.observer.send(this.hubId, key, method.id());
             Map<String, String> context = (sending == null) ? Map.of() : sending.context();
-            long deadline = System.nanoTime() + timeout.toNanos();
+            long deadline = Time.after(timeout);
             Function<Map<String, String>, CompletableFuture<@Nullable Object>> send = (entries) -> {
                 OutgoingCall call = new OutgoingCall(key, method.id(), copied, method.reply(), deadline, this.executor,
                         entries);
                 call.expect(method.exceptions());
                 call.trackIfMadeByChild((control, probe) -> sendControl(key, replica, control, probe));
                 way.accept(call);
-                scheduleSweep();
+                this.job.wake();
                 return call.future();
             };
             CompletableFuture<@Nullable Object> result = (idempotencyKey == null) ? send.apply(context)
@@ -359,11 +329,11 @@ public final class HubCalls implements ChildClient.Caller {
                 ? to.member() : replica;
         if (target != null) {
             IncomingArguments none = new IncomingArguments.Serialized("[]", this.incoming.json());
-            this.replicas.add(target, new OutgoingCall(key, method, none, void.class,
-                    System.nanoTime() + CONTROL_TIMEOUT.toNanos(), (_) -> {
+            this.replicas.add(target,
+                    new OutgoingCall(key, method, none, void.class, Time.after(CONTROL_TIMEOUT), (_) -> {
                         // Ignore the result, because a lost probe is sent again.
                     }, context));
-            scheduleSweep();
+            this.job.wake();
         }
     }
 

@@ -25,6 +25,7 @@ import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +60,7 @@ public final class IncomingCalls {
     /** The number of batches that wait for an activation. */
     private final AtomicInteger activating = new AtomicInteger();
 
-    private volatile long lastReceived = System.nanoTime() - QUIET.toNanos();
+    private volatile long lastReceived = Time.nanos() - QUIET.toNanos();
 
     public IncomingCalls(MemberId self, Function<ChildKey, @Nullable ChildRecord> records, Mailboxes mailboxes,
             Activator activator, ValueJson json) {
@@ -98,14 +99,14 @@ public final class IncomingCalls {
      * been returned. Those batches would otherwise overtake the returned calls.
      *
      * @param round the highest {@link CallMessage.Calls#round()} to reject
-     * @param since the {@link System#nanoTime()} at which the calls were returned
+     * @param since the {@link Time#nanos()} at which the calls were returned
      */
     private record Barrier(long round, long since) {
     }
 
     /** Return whether no other member has sent calls recently. */
     boolean isQuiet() {
-        return System.nanoTime() - this.lastReceived >= QUIET.toNanos() && this.activating.get() == 0;
+        return Time.nanos() - this.lastReceived >= QUIET.toNanos() && this.activating.get() == 0;
     }
 
     /** Return the JSON codec for arguments and replies. */
@@ -115,7 +116,7 @@ public final class IncomingCalls {
 
     /** Handle a batch of calls from another member. */
     public void receive(CallMessage.Calls calls, CallReplies replies) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         this.lastReceived = now;
         List<IncomingCall> incoming = new ArrayList<>(calls.calls().size());
         for (CallMessage.Call call : calls.calls()) {
@@ -187,7 +188,7 @@ public final class IncomingCalls {
     public void returnCalls(List<IncomingCall> calls) {
         Map<CallReplies, List<IncomingCall>> byCaller = new LinkedHashMap<>();
         for (IncomingCall call : calls) {
-            this.barriers.merge(new Caller(call.caller(), call.key()), new Barrier(call.round(), System.nanoTime()),
+            this.barriers.merge(new Caller(call.caller(), call.key()), new Barrier(call.round(), Time.nanos()),
                     (one, other) -> (one.round() > other.round()) ? one : other);
             byCaller.computeIfAbsent(call.replies(), (replies) -> new ArrayList<>()).add(call);
         }
@@ -205,7 +206,7 @@ public final class IncomingCalls {
 
     /** Evict the expired barriers of callers that have not called again. */
     void evictBarriers() {
-        long longAgo = System.nanoTime() - MAX_TRANSIT_TIME.toNanos();
+        long longAgo = Time.nanos() - MAX_TRANSIT_TIME.toNanos();
         this.barriers.values().removeIf((barrier) -> barrier.since() - longAgo < 0);
     }
 

@@ -15,6 +15,7 @@ import io.processhub.MemberId;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.OutgoingCall;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ final class ReplicaCalls implements CallReplies {
             failAll(reason);
         }
         CallLane.Batch batch = new CallLane.Batch(member, number, 0, Map.of(number, call));
-        if (!this.delayed.isEmpty() || this.routes.rejoining().test(System.nanoTime())) {
+        if (!this.delayed.isEmpty() || this.routes.rejoining().getAsBoolean()) {
             this.delayed.add(batch);
         }
         else {
@@ -77,7 +78,7 @@ final class ReplicaCalls implements CallReplies {
      * ones.
      */
     void sweep() {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         this.open.forEach((number, asked) -> {
             if (asked.call().isExpired(now)) {
                 fail(number, Reason.TIMED_OUT, "timed out waiting for a response from " + asked.member());
@@ -88,7 +89,7 @@ final class ReplicaCalls implements CallReplies {
             }
         });
         this.delayed.removeIf((batch) -> !this.open.containsKey(batch.number()));
-        while (!this.delayed.isEmpty() && !this.routes.rejoining().test(System.nanoTime())) {
+        while (!this.delayed.isEmpty() && !this.routes.rejoining().getAsBoolean()) {
             // The batch stays in the queue until it is sent, so that no new call
             // overtakes it.
             try {

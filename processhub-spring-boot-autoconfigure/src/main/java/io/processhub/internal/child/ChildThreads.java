@@ -12,8 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,10 +28,9 @@ import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.RunningWork;
 import io.processhub.internal.monitor.CarrierStarvationDetector;
 import io.processhub.internal.monitor.ExecutionMonitor;
-import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +69,7 @@ public final class ChildThreads {
     /** The children that are still running after their grace period. */
     private final Set<ChildKey> stuck = ConcurrentHashMap.newKeySet();
 
-    private final ScheduledThreadPoolExecutor watch;
+    private final Scheduler scheduler;
 
     private final CarrierStarvationDetector carrierStarvation = new CarrierStarvationDetector(this::forEachThread);
 
@@ -81,13 +78,13 @@ public final class ChildThreads {
      * @param claimed tests whether the registry shows that this member has claimed a
      * child; called from any thread
      */
-    public ChildThreads(ChildHost host, Predicate<ChildKey> claimed) {
+    public ChildThreads(ChildHost host, Scheduler scheduler, Predicate<ChildKey> claimed) {
         this.claimed = claimed;
         this.host = host;
         this.children = host.with(this::onSignal);
         this.prewarmedBeans = new PrewarmedBeans(host.types(), host.checkpoints().bytes(), host.signals(),
                 host.monitor());
-        this.watch = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + host.hubId() + "-watch"));
+        this.scheduler = scheduler;
     }
 
     /** Create a child's bean in advance of its migration to this member. */
@@ -281,15 +278,15 @@ public final class ChildThreads {
     private void watch(WeakReference<Incarnation> watched, Predicate<Incarnation> stuck, long epoch, Duration left,
             Duration interval) {
         if (left.compareTo(interval) <= 0) {
-            this.watch.schedule(() -> reportIfStuck(watched.get(), stuck, epoch), left.toNanos(), TimeUnit.NANOSECONDS);
+            this.scheduler.after(left, () -> reportIfStuck(watched.get(), stuck, epoch));
             return;
         }
-        this.watch.schedule(() -> {
+        this.scheduler.after(interval, () -> {
             Incarnation incarnation = watched.get();
             if (incarnation != null && stuck.test(incarnation) && !hasEnded(incarnation)) {
                 watch(watched, stuck, epoch, left.minus(interval), RECHECK);
             }
-        }, interval.toNanos(), TimeUnit.NANOSECONDS);
+        });
     }
 
     /**
@@ -334,11 +331,8 @@ public final class ChildThreads {
                 : incarnation.mailbox();
     }
 
-    /**
-     * Return the stack traces of the children that occupy a carrier thread for too long.
-     */
-    public Map<ChildKey, String> carrierStarvation() {
-        return this.carrierStarvation.found();
+    public CarrierStarvationDetector carrierStarvation() {
+        return this.carrierStarvation;
     }
 
     /**
@@ -443,21 +437,8 @@ public final class ChildThreads {
         return this.interrupted;
     }
 
-    /** Start monitoring the children's threads. */
-    public void open() {
-        VirtualThreadSchedulerTuner.INSTANCE.add(this.carrierStarvation);
-        VirtualThreadSchedulerTuner.INSTANCE.add(this.host.monitor());
-        if (!this.host.monitor().settings().addCarriers()) {
-            VirtualThreadSchedulerTuner.INSTANCE.veto(this);
-        }
-    }
-
     public void close() {
-        VirtualThreadSchedulerTuner.INSTANCE.remove(this.carrierStarvation);
-        VirtualThreadSchedulerTuner.INSTANCE.remove(this.host.monitor());
         monitor().failures().logAll();
-        VirtualThreadSchedulerTuner.INSTANCE.withdrawVeto(this);
-        this.watch.shutdownNow();
         this.prewarmedBeans.close();
     }
 

@@ -1,12 +1,11 @@
 package io.processhub.internal.child;
 
 import java.time.Duration;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.mailbox.RunningWork;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.time.Time;
 
 /**
  * Delays the interrupt for an orderly stop or move, so that it does not abort the child's
@@ -16,7 +15,7 @@ import io.processhub.internal.runtime.Threads;
  */
 final class DeferredInterrupt implements Runnable {
 
-    private static final long INTERVAL_MILLIS = 10;
+    private static final Duration INTERVAL = Duration.ofMillis(10);
 
     /**
      * The number of initial checks that each read the thread's stack trace. After these,
@@ -25,16 +24,10 @@ final class DeferredInterrupt implements Runnable {
     private static final int FREQUENT_CHECKS = 10;
 
     /**
-     * Schedules the checks. It uses a platform thread, because CPU-bound children may
-     * occupy all carrier threads.
+     * The checks of thousands of stopping children must not delay a member's other jobs,
+     * and continue after the member has stopped.
      */
-    private static final ScheduledThreadPoolExecutor TIMER = new ScheduledThreadPoolExecutor(1,
-            Threads.platform("processhub-interrupt"));
-
-    static {
-        TIMER.setKeepAliveTime(1, TimeUnit.SECONDS);
-        TIMER.allowCoreThreadTimeOut(true);
-    }
+    private static final Scheduler TIMER = new Scheduler("processhub-interrupt");
 
     private final ExecutionState executionState;
 
@@ -46,7 +39,7 @@ final class DeferredInterrupt implements Runnable {
 
     private final BooleanSupplier claimLost;
 
-    private final long requestedAt = System.nanoTime();
+    private final long requestedAt = Time.nanos();
 
     private volatile boolean delivered;
 
@@ -69,7 +62,7 @@ final class DeferredInterrupt implements Runnable {
         if (idle) {
             deliver();
         }
-        TIMER.schedule(this, idle ? INTERVAL_MILLIS : 0, TimeUnit.MILLISECONDS);
+        TIMER.after(idle ? INTERVAL : Duration.ZERO, this);
     }
 
     /**
@@ -86,7 +79,7 @@ final class DeferredInterrupt implements Runnable {
 
     /** Return the remainder of the grace period. */
     Duration timeLeft() {
-        return this.shutdown.minusNanos(System.nanoTime() - this.requestedAt);
+        return this.shutdown.minusNanos(Time.nanos() - this.requestedAt);
     }
 
     @Override
@@ -105,7 +98,7 @@ final class DeferredInterrupt implements Runnable {
         if (!this.delivered && (this.executionState.mayBeFenced() || this.claimLost.getAsBoolean() || isIdle())) {
             this.executionState.interrupt(this, false);
         }
-        TIMER.schedule(this, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        TIMER.after(INTERVAL, this);
     }
 
     /** A marked section is not idle even while it waits. */

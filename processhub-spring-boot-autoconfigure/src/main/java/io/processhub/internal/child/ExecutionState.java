@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateOwner;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +64,7 @@ public final class ExecutionState implements StateOwner {
     private volatile boolean lostLease;
 
     /**
-     * The {@link System#nanoTime()} at which this child must stop even if the member's
+     * The {@link Time#leaseNanos()} at which this child must stop even if the member's
      * lease is still valid, or {@code null} if there is no such deadline.
      */
     private volatile @Nullable Long limit;
@@ -170,7 +171,7 @@ public final class ExecutionState implements StateOwner {
 
     private boolean isLimited() {
         Long end = this.limit;
-        return end != null && System.nanoTime() - end >= 0 || this.lease.isLimited();
+        return end != null && Time.leaseNanos() - end >= 0 || this.lease.isLimited();
     }
 
     /**

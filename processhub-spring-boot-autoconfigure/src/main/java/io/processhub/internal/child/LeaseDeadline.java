@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.time.MonotonicClock;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public final class LeaseDeadline {
     private volatile long end;
 
     /**
-     * The {@link System#nanoTime()} at which a range must stop even if the member's lease
+     * The {@link Time#leaseNanos()} at which a range must stop even if the member's lease
      * is valid.
      */
     private volatile @Nullable Long limit;
@@ -52,7 +53,7 @@ public final class LeaseDeadline {
         this.clock = clock;
         this.required = required;
         this.renewalTimeout = renewalTimeout;
-        this.end = required ? System.nanoTime() : NEVER;
+        this.end = required ? Time.leaseNanos() : NEVER;
         this.member = this;
     }
 
@@ -78,7 +79,7 @@ public final class LeaseDeadline {
     /** Return whether the deadline of a range has passed. */
     public boolean isLimited() {
         Long deadline = this.limit;
-        return deadline != null && System.nanoTime() - deadline >= 0;
+        return deadline != null && Time.leaseNanos() - deadline >= 0;
     }
 
     public boolean isValid() {
@@ -99,7 +100,7 @@ public final class LeaseDeadline {
      * no lease is required.
      */
     public @Nullable Duration remaining() {
-        return this.required ? Duration.ofNanos(Math.max(0, this.member.end - System.nanoTime())) : null;
+        return this.required ? Duration.ofNanos(Math.max(0, this.member.end - Time.leaseNanos())) : null;
     }
 
     /** Return whether children may run only while a quorum confirms the lease. */
@@ -107,13 +108,13 @@ public final class LeaseDeadline {
         return this.required;
     }
 
-    /** Return whether the lease expired more than the given time before another one. */
-    public boolean hasBeenExpiredFor(Duration time, long now) {
-        return this.required && now - this.member.end > time.toNanos();
+    /** Return whether the lease expired more than the given time ago. */
+    public boolean hasBeenExpiredFor(Duration time) {
+        return this.required && Time.leaseNanos() - this.member.end > time.toNanos();
     }
 
     public boolean isExpired() {
-        return this.required && System.nanoTime() - this.member.end >= 0;
+        return this.required && Time.leaseNanos() - this.member.end >= 0;
     }
 
     /**
@@ -145,14 +146,14 @@ public final class LeaseDeadline {
         long left = longest.toNanos();
         boolean interrupted = false;
         while (isExpired() && left > 0 && wanted.getAsBoolean()) {
-            long before = System.nanoTime();
+            long before = Time.leaseNanos();
             try {
                 TimeUnit.NANOSECONDS.timedWait(this, POLL_INTERVAL);
             }
             catch (InterruptedException ex) {
                 interrupted = true;
             }
-            left -= Math.min(System.nanoTime() - before, POLL_INTERVAL);
+            left -= Math.min(Time.leaseNanos() - before, POLL_INTERVAL);
         }
         if (interrupted) {
             Thread.currentThread().interrupt();

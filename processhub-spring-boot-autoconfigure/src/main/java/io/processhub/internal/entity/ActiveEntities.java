@@ -13,6 +13,7 @@ import java.util.function.Function;
 
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.MemoryBudget;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,7 +158,7 @@ final class ActiveEntities {
 
     /** Sorts a snapshot of the times, because concurrent calls could change them. */
     private void findCandidates() {
-        long nanos = System.nanoTime();
+        long nanos = Time.nanos();
         this.entities.entrySet()
             .stream()
             .map((entry) -> new Candidate(entry.getValue().lastUsedNanos(), entry.getKey(), entry.getValue()))

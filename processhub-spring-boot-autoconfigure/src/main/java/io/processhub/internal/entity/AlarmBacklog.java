@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.store.DueAlarm;
 
 /**
@@ -40,7 +39,7 @@ final class AlarmBacklog {
     private record Attempts(int count, Duration lastAt) {
 
         Duration retryAt() {
-            return this.lastAt.plus(EntitySettings.alarmRetryDelay(this.count));
+            return this.lastAt.plus(AlarmTimer.RETRIES.delay(this.count));
         }
 
     }

@@ -12,7 +12,7 @@ import io.processhub.AlarmListener;
 import io.processhub.internal.mailbox.LocalTask;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.WorkKind;
-import io.processhub.internal.state.EntitySettings;
+import io.processhub.internal.time.Backoff;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +25,8 @@ public final class AlarmTimer {
 
     /** How long an alarm waits that was not executed, usually because of a move. */
     private static final long REJECTED_DELAY = Duration.ofMillis(500).toNanos();
+
+    public static final Backoff RETRIES = Backoff.doubling(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     private final TimedChild incarnation;
 
@@ -158,21 +160,21 @@ public final class AlarmTimer {
     }
 
     private void retryLater(Throwable failure) {
-        this.delay = EntitySettings
-            .alarmRetryDelay(this.consecutiveFailures.updateAndGet((count) -> this.delay.isZero() ? 1 : count + 1));
+        this.delay = RETRIES
+            .delay(this.consecutiveFailures.updateAndGet((count) -> this.delay.isZero() ? 1 : count + 1));
         this.notBefore = this.clock.instant().plus(this.delay);
         this.failures.report(this.incarnation.state().child(), failure);
     }
 
     /** The retry state of a failing alarm, which outlasts a restart of its child. */
-    record Backoff(int failures, Duration delay, Instant notBefore) {
+    record Retry(int failures, Duration delay, Instant notBefore) {
     }
 
-    @Nullable Backoff backoff() {
-        return this.delay.isZero() ? null : new Backoff(this.consecutiveFailures.get(), this.delay, this.notBefore);
+    @Nullable Retry backoff() {
+        return this.delay.isZero() ? null : new Retry(this.consecutiveFailures.get(), this.delay, this.notBefore);
     }
 
-    void resume(Backoff backoff) {
+    void resume(Retry backoff) {
         this.consecutiveFailures.set(backoff.failures());
         this.delay = backoff.delay();
         this.notBefore = backoff.notBefore();

@@ -11,6 +11,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.RecentFailure;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.MemoryBudget;
@@ -19,10 +20,11 @@ import org.slf4j.Logger;
 
 /**
  * Fires the alarms of a member's children, and passivates its idle and least recently
- * used entities. It polls the clock ten times a second instead of scheduling tasks, so
- * that it follows a clock that steps or that a test controls. Thread-safe.
+ * used entities. While it has any, it polls the clock ten times a second instead of
+ * scheduling tasks, so that it follows a clock that steps or that a test controls.
+ * Thread-safe.
  */
-public final class ChildTimers implements Runnable {
+public final class ChildTimers {
 
     private static final Logger log = EscapingLogger.of(ChildTimers.class);
 
@@ -32,7 +34,7 @@ public final class ChildTimers implements Runnable {
     private final EntitySettings settings;
 
     /** The failing alarms of children that are restarting. */
-    private final Map<ChildKey, AlarmTimer.Backoff> backoffs = new ConcurrentHashMap<>();
+    private final Map<ChildKey, AlarmTimer.Retry> backoffs = new ConcurrentHashMap<>();
 
     private final Map<ChildKey, AlarmTimer> alarms = new ConcurrentHashMap<>();
 
@@ -51,8 +53,14 @@ public final class ChildTimers implements Runnable {
 
     private Instant horizon = Instant.MIN;
 
+    private final Job job = Job.onDemand(Job.TICK, "fire alarms and passivate entities", this::check);
+
     public ChildTimers(EntitySettings settings) {
         this(settings, new BackgroundWork(() -> false), new MemoryBudget(settings.maxMemory()));
+    }
+
+    public Job job() {
+        return this.job;
     }
 
     public ChildTimers(EntitySettings settings, BackgroundWork background, MemoryBudget memory) {
@@ -68,12 +76,13 @@ public final class ChildTimers implements Runnable {
 
     public void addAlarm(TimedChild incarnation) {
         AlarmTimer timer = new AlarmTimer(incarnation, this.settings.clock(), this.dispatcher, this.failures);
-        AlarmTimer.Backoff backoff = this.backoffs.remove(incarnation.key());
+        AlarmTimer.Retry backoff = this.backoffs.remove(incarnation.key());
         if (backoff != null) {
             timer.resume(backoff);
         }
         this.alarms.put(incarnation.key(), timer);
         written(incarnation.key());
+        this.job.wake();
     }
 
     /** Record that a child may have changed its alarm. */
@@ -85,6 +94,7 @@ public final class ChildTimers implements Runnable {
 
     public void addEntity(TimedChild incarnation, Passivation passivation) {
         this.entities.add(incarnation, passivation);
+        this.job.wake();
     }
 
     public @Nullable AlarmTimer alarmOf(TimedChild incarnation) {
@@ -97,7 +107,7 @@ public final class ChildTimers implements Runnable {
 
     public void remove(TimedChild incarnation) {
         AlarmTimer ended = this.alarms.get(incarnation.key());
-        AlarmTimer.Backoff backoff = (ended != null && incarnation.state().isAbandoned()) ? ended.backoff() : null;
+        AlarmTimer.Retry backoff = (ended != null && incarnation.state().isAbandoned()) ? ended.backoff() : null;
         if (backoff != null) {
             this.backoffs.put(incarnation.key(), backoff);
         }
@@ -118,13 +128,12 @@ public final class ChildTimers implements Runnable {
         return new AlarmStatus(Duration.ZERO, 0, this.failures.recent()).plus(this.status);
     }
 
-    @Override
-    public synchronized void run() {
+    private synchronized boolean check() {
         this.backoffs.values()
             .removeIf((backoff) -> backoff.notBefore().plusSeconds(60).isBefore(this.settings.clock().instant()));
         if (this.alarms.isEmpty() && this.entities.size() == 0 && this.watched.isEmpty()) {
             this.status = AlarmStatus.NONE;
-            return;
+            return !this.backoffs.isEmpty();
         }
         Instant now = this.settings.clock().instant();
         if (!now.isBefore(this.horizon)) {
@@ -133,6 +142,7 @@ public final class ChildTimers implements Runnable {
         }
         this.status = this.watched.stream().map((key) -> tick(key, now)).reduce(AlarmStatus.NONE, AlarmStatus::plus);
         this.entities.run(now, this.status.failing() > 0);
+        return true;
     }
 
     private AlarmStatus tick(ChildKey key, Instant now) {

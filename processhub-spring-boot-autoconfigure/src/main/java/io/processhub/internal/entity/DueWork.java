@@ -1,33 +1,36 @@
 package io.processhub.internal.entity;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogRateLimiter;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
- * Polls the stores once a second for work that has become due, such as alarms and
- * messages. Each source has its own thread, so that an outage of one store does not delay
- * the others.
+ * Polls a store once a second for work that has become due, such as alarms and messages.
+ * Each source is a job of its own, so that an outage of one store does not delay the
+ * others.
  */
 public final class DueWork {
 
     private static final Logger log = EscapingLogger.of(DueWork.class);
 
-    static final Duration INTERVAL = Duration.ofSeconds(1);
+    public static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private final String action;
+
+    private final Source source;
 
     private final BooleanSupplier enabled;
 
-    private final LogRateLimiter failures = new LogRateLimiter();
+    private final LogThrottle failures = new LogThrottle(log);
 
-    private volatile boolean closed;
+    private long lastSuccess = Time.nanos();
 
-    /** One kind of work in one store. Used by one thread. */
+    /** One kind of work in one store. Used by one thread at a time. */
     public interface Source {
 
         void poll() throws Exception;
@@ -42,55 +45,32 @@ public final class DueWork {
 
     }
 
-    /** Create an instance that polls while the condition holds. */
-    public DueWork(BooleanSupplier enabled) {
+    /**
+     * Create an instance that polls while the condition holds.
+     * @param action completes the sentence "Failed to"
+     */
+    public DueWork(String action, Source source, BooleanSupplier enabled) {
+        this.action = action;
+        this.source = source;
         this.enabled = enabled;
     }
 
-    /** Start polling a source. The action completes the sentence "Failed to". */
-    public void start(String action, Source source) {
-        Threads.virtual("processhub-due-work").start(() -> run(action, source));
-    }
-
-    /**
-     * Stop polling. The threads are not interrupted, because that would close their
-     * database connections.
-     */
-    public void close() {
-        this.closed = true;
-    }
-
-    private boolean isEnabled() {
-        return !this.closed && this.enabled.getAsBoolean();
-    }
-
-    private void run(String action, Source source) {
-        long begin = System.nanoTime();
-        long lastSuccess = begin;
-        for (boolean last = false; !last;) {
-            try {
-                TimeUnit.NANOSECONDS
-                    .sleep(Math.max(INTERVAL.toNanos() - (System.nanoTime() - begin), INTERVAL.toNanos() / 2));
-                begin = System.nanoTime();
-                last = this.closed;
-                if (isEnabled()) {
-                    source.poll();
-                }
-                else {
-                    source.idle();
-                }
-                lastSuccess = System.nanoTime();
+    /** Poll the source, or let it release its resources. This method blocks. */
+    public synchronized void run() {
+        try {
+            if (this.enabled.getAsBoolean()) {
+                this.source.poll();
             }
-            catch (InterruptedException ex) {
-                return;
+            else {
+                this.source.idle();
             }
-            catch (Exception | Error ex) {
-                String cause = FailureText.withRoot(ex);
-                source.failed(Duration.ofNanos(System.nanoTime() - lastSuccess), cause);
-                String suppressed = this.failures.next(source, System.nanoTime());
-                if (suppressed != null && isEnabled()) {
-                    log.warn("Failed to {}; will retry every second{}: {}", action, suppressed, cause);
-                }
+            this.lastSuccess = Time.nanos();
+        }
+        catch (Exception | Error ex) {
+            String cause = FailureText.withRoot(ex);
+            this.source.failed(Time.since(this.lastSuccess), cause);
+            if (this.enabled.getAsBoolean()) {
+                this.failures.warn("", "Failed to {}; will retry every second: {}", this.action, cause);
             }
         }
     }

@@ -27,6 +27,7 @@ import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateQueries;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -85,29 +86,19 @@ public final class Entities {
         this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, MAX_BACKLOG);
     }
 
-    /**
-     * Start polling for alarms, if this member has an entity type that uses them.
-     */
-    public void open(DueWork polling) {
+    /** Create a poller for each store that has entity types with alarms. */
+    public List<DueWork.Source> createAlarmPollers() {
         this.types.names()
             .stream()
             .filter((type) -> this.types.idleTimeout(type) != null && this.types.hasAlarms(type))
             .collect(Collectors.groupingBy(this.store::forType))
             .forEach((source, alarmed) -> this.pollers.add(new Poller(source, alarmed)));
-        this.pollers.forEach((poller) -> polling.start("poll the alarms of passivated entities", poller));
+        return List.copyOf(this.pollers);
     }
 
-    /**
-     * Start deleting the entities whose retention has passed.
-     */
-    public void startRetention(DueWork polling, ChildClient.Caller calls) {
-        for (String type : this.types.names()) {
-            Duration retention = this.types.retention(type);
-            if (retention != null) {
-                polling.start("apply the retention of entity type '" + type + "'", new RetentionSweep(type, retention,
-                        this.maintenance, calls, this.responsible, this.background));
-            }
-        }
+    /** Create the deletion of the entities whose retention has passed. */
+    public DueWork.Source createRetentionSweep(String type, Duration retention, ChildClient.Caller calls) {
+        return new RetentionSweep(type, retention, this.maintenance, calls, this.responsible, this.background);
     }
 
     /** Return the condition of the passivated entities' alarms that this member polls. */
@@ -133,7 +124,7 @@ public final class Entities {
 
         private final Map<String, AlarmBacklog> backlogs = new HashMap<>();
 
-        private long nextFullScan = System.nanoTime();
+        private long nextFullScan = Time.nanos();
 
         private @Nullable AlarmIndex index;
 
@@ -180,7 +171,7 @@ public final class Entities {
          * read.
          */
         private Map<AlarmBacklog, List<DueAlarm>> readByType(AlarmIndex alarms, Instant now) {
-            long begin = System.nanoTime();
+            long begin = Time.nanos();
             boolean fullScan = begin - this.nextFullScan >= 0;
             Map<AlarmBacklog, List<DueAlarm>> read = new HashMap<>();
             this.backlogs.values().forEach((backlog) -> read.put(backlog, new ArrayList<>()));
@@ -204,7 +195,7 @@ public final class Entities {
                     }
                 }
             }
-            this.nextFullScan = fullScan ? begin + (System.nanoTime() - begin) * FULL_SCAN_FACTOR : this.nextFullScan;
+            this.nextFullScan = fullScan ? begin + (Time.nanos() - begin) * FULL_SCAN_FACTOR : this.nextFullScan;
             return read;
         }
 

@@ -6,8 +6,9 @@ import java.util.concurrent.CompletableFuture;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.mailbox.ReplyGate;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -21,7 +22,7 @@ public final class Passivation {
 
     private static final Logger log = EscapingLogger.of(Passivation.class);
 
-    private static final LogRateLimiter failures = new LogRateLimiter();
+    private static final LogThrottle failures = new LogThrottle(log);
 
     /**
      * How long a newly activated entity is protected from passivation while its first
@@ -37,7 +38,7 @@ public final class Passivation {
 
     private final Duration idleTimeout;
 
-    private final long activatedAt = System.nanoTime();
+    private final long activatedAt = Time.nanos();
 
     private volatile long notBefore = this.activatedAt;
 
@@ -72,7 +73,7 @@ public final class Passivation {
      * @return whether the passivation was started
      */
     boolean request(Instant now, @Nullable AlarmTimer alarm) {
-        long nanos = System.nanoTime();
+        long nanos = Time.nanos();
         long uses = this.gate.uses();
         boolean expectsCall = uses == 0 && nanos - this.activatedAt < FIRST_CALL
                 && (alarm == null || !alarm.wasAttempted());
@@ -116,12 +117,9 @@ public final class Passivation {
             this.incarnation.state().writeUnsaved();
         }
         catch (RuntimeException ex) {
-            this.notBefore = System.nanoTime() + RETRY_DELAY;
-            String suppressed = failures.next(Passivation.class, ex, System.nanoTime());
-            if (suppressed != null) {
-                log.warn("Entity {} stays active because its state could not be written{}: {}", this.incarnation.key(),
-                        suppressed, FailureText.withRoot(ex));
-            }
+            this.notBefore = Time.nanos() + RETRY_DELAY;
+            failures.warn(LogThrottle.at("", ex), "Entity {} stays active because its state could not be written: {}",
+                    this.incarnation.key(), FailureText.withRoot(ex));
             return;
         }
         completeIfUnused(uses);

@@ -15,6 +15,7 @@ import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.ChildState.Access;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateOwner;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -144,7 +145,7 @@ public final class HandoverBinding extends AlarmBinding {
             return new Result(0, null);
         }
         boolean done = false;
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         try {
             byte[] bytes = this.bean.export();
             if (row() != null) {
@@ -153,7 +154,7 @@ public final class HandoverBinding extends AlarmBinding {
                 state().write((journal) -> journal.export(bytes));
             }
             byte[] changed = state().read((journal) -> journal.export(bytes));
-            Duration left = limit().minusNanos(System.nanoTime() - begin);
+            Duration left = limit().minusNanos(Time.nanos() - begin);
             CheckpointWriter writer = state().writer();
             done = (changed != null) ? writer.putAndAwait(changed, left)
                     : writer.awaitWritten(left) && writer.awaitVerified(left);

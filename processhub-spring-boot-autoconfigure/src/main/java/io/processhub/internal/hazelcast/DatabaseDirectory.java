@@ -15,7 +15,8 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.MemberDirectory;
 import io.processhub.internal.runtime.MemberTable;
-import io.processhub.internal.runtime.Polling;
+import io.processhub.internal.time.Polling;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -57,7 +58,7 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
 
     private volatile boolean failing;
 
-    private volatile long nextLookup = System.nanoTime();
+    private volatile long nextLookup = Time.nanos();
 
     /**
      * Write this member's row, and keep updating it.
@@ -175,7 +176,7 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
 
     private static boolean isUndecided(Peer peer) {
         return !peer.alive() && peer.row().age().compareTo(PROOF_OF_LIFE) < 0
-                && System.nanoTime() - peer.since() < PROOF_OF_LIFE.toNanos();
+                && Time.nanos() - peer.since() < PROOF_OF_LIFE.toNanos();
     }
 
     /** Record that this member has joined or formed a cluster. */
@@ -201,14 +202,14 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
     }
 
     private boolean isTrusted(String certificate) {
-        if (!isListed(certificate) && !this.failing && System.nanoTime() - this.nextLookup > 0) {
+        if (!isListed(certificate) && !this.failing && Time.hasPassed(this.nextLookup)) {
             try {
                 this.heartbeat.read();
             }
             catch (RuntimeException ex) {
                 log.debug("Failed to look up a certificate.", ex);
             }
-            this.nextLookup = System.nanoTime() + LOOKUP_INTERVAL.toNanos();
+            this.nextLookup = Time.after(LOOKUP_INTERVAL);
         }
         return isListed(certificate);
     }

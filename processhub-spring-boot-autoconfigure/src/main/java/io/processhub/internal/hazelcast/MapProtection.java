@@ -8,6 +8,7 @@ import com.hazelcast.splitbrainprotection.SplitBrainProtection;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
+import io.processhub.internal.time.Time;
 
 /**
  * Waits for the split-brain protection that {@link HazelcastConfigs#protect} configures.
@@ -38,9 +39,9 @@ public final class MapProtection {
         }
         SplitBrainProtection protection = hazelcast.getSplitBrainProtectionService().getSplitBrainProtection(name);
         Duration longest = HazelcastHeartbeat.of(hazelcast.getConfig()).interval().plus(MARGIN);
-        long end = System.nanoTime() + longest.toNanos();
+        long end = Time.after(longest);
         while (!protection.hasMinimumSize() && quorum.apply(hazelcast.getCluster().getMembers())
-                && System.nanoTime() < end) {
+                && !Time.hasPassed(end)) {
             TimeUnit.MILLISECONDS.sleep(10);
         }
     }

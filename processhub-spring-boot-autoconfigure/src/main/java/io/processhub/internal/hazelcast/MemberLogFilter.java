@@ -14,6 +14,7 @@ import io.processhub.hazelcast.ClusterSecret;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,7 +126,7 @@ public final class MemberLogFilter implements LogListener {
     public void log(LogEvent event) {
         LogRecord line = event.getLogRecord();
         if (String.valueOf(line.getMessage()).startsWith(EXPIRED_HEARTBEAT)) {
-            if (this.expiredHeartbeats.isPersistent(System.nanoTime())) {
+            if (this.expiredHeartbeats.isPersistent(Time.nanos())) {
                 EscapingLogger.of(line.getLoggerName())
                     .warn("{}. The clock of a member has jumped or stopped, or heartbeats are delayed. If this"
                             + " continues for processhub.cluster.heartbeat-timeout, the cluster splits.",

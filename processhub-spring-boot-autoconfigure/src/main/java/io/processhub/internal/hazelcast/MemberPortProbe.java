@@ -22,6 +22,7 @@ import com.hazelcast.cluster.MembershipEvent;
 import io.processhub.internal.hazelcast.tls.ProtocolHeaders;
 import io.processhub.internal.hazelcast.tls.TlsContext;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -102,9 +103,9 @@ final class MemberPortProbe extends MembershipAdapter {
      * connections; that port may belong to the only other member, which may be paused
      */
     Collection<Address> candidates(Collection<Address> addresses, Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+        long end = Time.after(timeout);
         Map<Address, ProbeResult> found = probe(addresses);
-        while (found.containsValue(Peer.SILENT) && !found.containsValue(Peer.MEMBER) && System.nanoTime() - end < 0
+        while (found.containsValue(Peer.SILENT) && !found.containsValue(Peer.MEMBER) && !Time.hasPassed(end)
                 && !Thread.currentThread().isInterrupted()) {
             found = probe(addresses);
         }

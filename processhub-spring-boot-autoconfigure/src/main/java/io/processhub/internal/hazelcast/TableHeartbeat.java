@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.MemberTable;
 import io.processhub.internal.runtime.MemberTable.Entry;
 import io.processhub.internal.runtime.MemberTable.Row;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -47,7 +47,10 @@ final class TableHeartbeat implements AutoCloseable {
 
     private final Duration interval;
 
-    private final CountDownLatch closed = new CountDownLatch(1);
+    /** A beat blocks, and busy children must not delay it. */
+    private final Scheduler scheduler = new Scheduler("processhub-heartbeat");
+
+    private boolean closed;
 
     /** When each live member was first seen outside this member's cluster. */
     private final Map<String, Long> outsideSince = new HashMap<>();
@@ -62,8 +65,8 @@ final class TableHeartbeat implements AutoCloseable {
     private volatile boolean foundStale;
 
     /**
-     * Another member's row, and the {@link System#nanoTime()} at which this member first
-     * read that version of it.
+     * Another member's row, and the {@link Time#nanos()} at which this member first read
+     * that version of it.
      */
     record Peer(Row row, long since, boolean alive) {
     }
@@ -78,26 +81,19 @@ final class TableHeartbeat implements AutoCloseable {
      * closed.
      */
     void repeat(Runnable task) {
-        Threads.platform("processhub-heartbeat").start(() -> {
+        Job.every(this.interval, "update this member's row", () -> {
             try {
-                while (!this.closed.await(this.interval.toMillis(), TimeUnit.MILLISECONDS)) {
-                    try {
-                        task.run();
-                    }
-                    catch (RuntimeException ex) {
-                        log.debug("Failed to update this member's row; will retry.", ex);
-                    }
-                }
+                task.run();
             }
-            catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
+            catch (RuntimeException ex) {
+                log.debug("Failed to update this member's row; will retry.", ex);
             }
-        });
+        }).start(this.scheduler, this.interval);
     }
 
     /** Write this member's row, read the others, and delete the stale ones. */
     synchronized void beat(String address, String node, boolean callOnly, String certificates) {
-        if (this.closed.getCount() == 0) {
+        if (this.closed) {
             return;
         }
         this.written = true;
@@ -120,7 +116,7 @@ final class TableHeartbeat implements AutoCloseable {
             Peer before = this.peers.get(row.entry().id());
             found.put(row.entry().id(),
                     (before == null || before.row().seenAt() != row.seenAt())
-                            ? new Peer(row, System.nanoTime(), before != null)
+                            ? new Peer(row, Time.nanos(), before != null)
                             : new Peer(row, before.since(), before.alive() && !isOverdue(before.since())));
         }
         found.remove(this.id);
@@ -128,7 +124,7 @@ final class TableHeartbeat implements AutoCloseable {
     }
 
     private boolean isOverdue(long since) {
-        return System.nanoTime() - since > MISSED_BEATS * this.interval.toNanos();
+        return Time.nanos() - since > MISSED_BEATS * this.interval.toNanos();
     }
 
     /**
@@ -188,7 +184,8 @@ final class TableHeartbeat implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        this.closed.countDown();
+        this.closed = true;
+        this.scheduler.close();
         try {
             if (this.written) {
                 this.table.delete(List.of(this.id));

@@ -10,6 +10,7 @@ import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.tls.TlsContext;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.StartupWait;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -75,14 +76,14 @@ public final class TlsBarrier {
     }
 
     private void awaitMatchingPeers() throws InterruptedException {
-        long blockedAt = System.nanoTime();
+        long blockedAt = Time.nanos();
         while (this.hubs.stream().noneMatch(HazelcastCluster::isRunningOnAnotherNode)) {
             String ownProblem = ownProblem();
             Census peers = MemberCustomizer.probePeers(this.hazelcast);
             boolean mergePending = peers.matching() > 0;
             int mismatches = peers.mismatching();
             if (ownProblem != null || mismatches > 0) {
-                blockedAt = System.nanoTime();
+                blockedAt = Time.nanos();
                 this.tls.setHidden(ownProblem != null
                         || (!mergePending && this.hazelcast.getCluster().getMembers().size() <= mismatches));
                 block((ownProblem != null) ? "its own SSL bundle is not usable: " + ownProblem
@@ -92,7 +93,7 @@ public final class TlsBarrier {
                 this.tls.setHidden(false);
                 continue;
             }
-            else if (!mergePending || System.nanoTime() - blockedAt > MERGE_TIMEOUT.toNanos()) {
+            else if (!mergePending || Time.nanos() - blockedAt > MERGE_TIMEOUT.toNanos()) {
                 return;
             }
             Thread.sleep(ThreadLocalRandom.current().nextInt(RETRY_MILLIS / 2, RETRY_MILLIS * 3 / 2));

@@ -11,7 +11,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.Polling;
+import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,29 +30,25 @@ final class CallOnlyMember implements Participation {
 
     private final Calling calling;
 
-    private final HubTimer timer;
-
     CallOnlyMember(HubSetup setup, RequestGate gate, WorkerView workers, EntityDirectory directory, Calling calling) {
         this.cluster = setup.cluster();
         this.gate = gate;
         this.workers = workers;
         this.directory = directory;
         this.calling = calling;
-        this.timer = new HubTimer(setup.hubId(), "workers");
     }
 
     @Override
     public void start(@Nullable MemberId before, boolean waits, Consumer<String> lost) throws InterruptedException {
         this.gate.open();
         this.cluster.open(new Dispatcher(lost));
-        this.timer.add("poll the workers", this.workers);
         Polling.await(this.workers::isSettled, FIRST_SYNC_TIMEOUT);
     }
 
     @Override
     public void stop(Duration timeout) throws InterruptedException {
         this.gate.shut();
-        this.timer.close();
+        this.workers.job().cancel();
         Polling.await(this.cluster::isIdle, Duration.ofSeconds(1));
         this.cluster.close();
     }

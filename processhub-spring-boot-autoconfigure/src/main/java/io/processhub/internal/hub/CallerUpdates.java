@@ -16,7 +16,9 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ import org.springframework.util.function.SingletonSupplier;
  * {@link WorkerView}). They bypass the coordinator, which never learns of them.
  * Thread-safe.
  */
-final class CallerUpdates implements Runnable {
+final class CallerUpdates {
 
     /** How long one snapshot of the registry serves all callers. */
     private static final long SNAPSHOT_LIFETIME = Duration.ofMillis(400).toNanos();
@@ -49,10 +51,12 @@ final class CallerUpdates implements Runnable {
 
     private List<Bucket> snapshot = List.of();
 
-    private long snapshotExpiry = System.nanoTime();
+    private long snapshotExpiry = Time.nanos();
 
     private record Bucket(List<ChildRecord> records, long digest) {
     }
+
+    private final Job job = Job.onDemand(Job.TICK, "inform the members that only call", this::announce);
 
     CallerUpdates(MemberContext member, Cluster cluster, ChildTypes types) {
         this.member = member;
@@ -60,6 +64,10 @@ final class CallerUpdates implements Runnable {
         this.cluster = cluster;
         this.entityTypes = SingletonSupplier.of(() -> interfaces(types, true))::obtain;
         this.childTypes = SingletonSupplier.of(() -> interfaces(types, false))::obtain;
+    }
+
+    Job job() {
+        return this.job;
     }
 
     private static Map<String, List<String>> interfaces(ChildTypes types, boolean entities) {
@@ -86,6 +94,7 @@ final class CallerUpdates implements Runnable {
 
     void receive(Message.PollWorker poll) {
         this.callers.add(poll.replyTo());
+        this.job.wake();
         Message.WorkerStatus status = status();
         this.cluster.send(poll.replyTo(), status);
         if (status.serving() && poll.digest().size() == RegistryView.BUCKETS) {
@@ -103,17 +112,17 @@ final class CallerUpdates implements Runnable {
      * Announce a change without waiting for the next poll, so that callers avoid a member
      * that is leaving.
      */
-    @Override
-    public void run() {
+    private boolean announce() {
         Message.WorkerStatus status = this.callers.isEmpty() ? null : status();
         if (status != null && !status.equals(this.announced)) {
             this.announced = status;
             this.callers.forEach((caller) -> this.cluster.send(caller, status));
         }
+        return status != null;
     }
 
     private synchronized void sendDifferences(Message.PollWorker poll) {
-        if (System.nanoTime() - this.snapshotExpiry >= 0) {
+        if (Time.hasPassed(this.snapshotExpiry)) {
             takeSnapshot();
         }
         List<Long> buckets = new ArrayList<>();
@@ -142,7 +151,7 @@ final class CallerUpdates implements Runnable {
             }
         });
         this.snapshot = buckets.stream().map((rows) -> new Bucket(rows, RegistryView.digest(rows))).toList();
-        this.snapshotExpiry = System.nanoTime() + SNAPSHOT_LIFETIME;
+        this.snapshotExpiry = Time.nanos() + SNAPSHOT_LIFETIME;
     }
 
 }

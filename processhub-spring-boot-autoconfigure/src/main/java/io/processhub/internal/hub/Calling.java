@@ -24,8 +24,6 @@ final class Calling {
 
     private final WatchNotifications notifications;
 
-    private final HubTimer timer;
-
     Calling(HubSetup setup, MemberContext member, Hosting hosting) {
         this.setup = setup;
         this.member = member;
@@ -38,7 +36,6 @@ final class Calling {
                 setup.observer());
         this.notifications = new WatchNotifications(setup.watches(), setup.cluster());
         hosting.checkpoints().onWritten(this.notifications::written);
-        this.timer = new HubTimer(setup.hubId(), "calling");
     }
 
     private CallRoutes routesOfWorker(EntityRequests entities) {
@@ -47,7 +44,7 @@ final class Calling {
         LeaseSettings lease = this.setup.settings().lease();
         Duration maxUnnoticed = lease.removalTimeout().minus(lease.duration().multipliedBy(2));
         return new CallRoutes(this.member.id(), locator::recordOf, view::members, () -> view.quorum().held(),
-                locator::read, entities::start, locator::activatingMember, (now) -> holdsCalls(now, maxUnnoticed));
+                locator::read, entities::start, locator::activatingMember, () -> holdsCalls(maxUnnoticed));
     }
 
     /**
@@ -55,19 +52,9 @@ final class Calling {
      * and would not respond.
      * @param maxUnnoticed how long the lease can be expired before that may have happened
      */
-    private boolean holdsCalls(long now, Duration maxUnnoticed) {
-        return this.member.view().isRejoining(now) || this.setup.isArbitrated() && this.member.gate().isOpen()
-                && (!this.member.view().quorum().held() || this.member.lease().hasBeenExpiredFor(maxUnnoticed, now));
-    }
-
-    void start() {
-        this.timer.add("admit background work", this.member.background()::tick);
-        this.timer.add("renew the watches", this.notifications);
-    }
-
-    void stop() {
-        this.timer.close();
-        this.calls.close();
+    private boolean holdsCalls(Duration maxUnnoticed) {
+        return this.member.view().isRejoining() || this.setup.isArbitrated() && this.member.gate().isOpen()
+                && (!this.member.view().quorum().held() || this.member.lease().hasBeenExpiredFor(maxUnnoticed));
     }
 
     HubCalls calls() {

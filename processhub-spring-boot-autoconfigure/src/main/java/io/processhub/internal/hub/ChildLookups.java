@@ -14,7 +14,7 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.Polling;
+import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
 
 /**

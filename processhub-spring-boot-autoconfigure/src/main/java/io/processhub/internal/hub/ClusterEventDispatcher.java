@@ -10,7 +10,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
-record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Calling calling,
+record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Calling calling, StateMaintenance states,
         SourceRefreshes refreshes, CallerUpdates callers, Consumer<String> lost) implements Cluster.Listener {
 
     @Override
@@ -21,7 +21,7 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
 
     @Override
     public void nodesChanged(String self, List<String> nodes) {
-        this.hosting.work().states().nodesChanged(nodes);
+        this.states.nodesChanged(nodes);
         this.view.post(new CoordinatorInput.NodesChanged(self, nodes));
     }
 
@@ -35,7 +35,7 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
         switch (message) {
             case Message.Hello hello -> {
                 this.control.checkVersion(hello);
-                this.hosting.work().states().introduced(hello.member().node());
+                this.states.introduced(hello.member().node());
                 this.calling.notifications().renewSoon();
                 this.view.post(new CoordinatorInput.Received(hello));
             }

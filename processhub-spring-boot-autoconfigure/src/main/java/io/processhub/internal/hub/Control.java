@@ -7,16 +7,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-import io.processhub.LoadSampling;
 import io.processhub.MemberId;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.message.MessageLimits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.HubStartException;
-import io.processhub.internal.runtime.Polling;
+import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -49,7 +49,9 @@ final class Control implements Participation {
 
     private final StallReports stalls;
 
-    private final HubTimer timer;
+    private final CallerUpdates callers;
+
+    private final PeriodicWork work;
 
     /** Whether this member is cordoned only because the application is still starting. */
     private final AtomicBoolean awaitingApplication = new AtomicBoolean();
@@ -60,10 +62,8 @@ final class Control implements Participation {
     /** The names of the members that are too old to share a cluster with this one. */
     private final Set<String> unsupported = ConcurrentHashMap.newKeySet();
 
-    private @Nullable LoadMeter loadMeter;
-
     Control(HubSetup setup, MemberContext member, Coordination coordination, Hosting hosting, Calling calling,
-            SourceRefreshes refreshes) {
+            PeriodicWork work, SourceRefreshes refreshes) {
         this.setup = setup;
         this.member = member;
         this.coordination = coordination;
@@ -74,7 +74,8 @@ final class Control implements Participation {
         this.operatorCommands = new OperatorCommandRouter(setup.hubId(), member.id(), coordination::members,
                 member.gate(), setup.cluster(), this::operate, member.executor());
         this.stalls = new StallReports(member.id(), coordination.coordinator(), hosting.threads(), setup.cluster());
-        this.timer = new HubTimer(setup.hubId(), "control");
+        this.callers = new CallerUpdates(member, setup.cluster(), setup.types());
+        this.work = work;
     }
 
     @Override
@@ -84,29 +85,21 @@ final class Control implements Participation {
             this.coordination.post(new CoordinatorInput.Cordon(true));
         }
         this.coordination.post(new CoordinatorInput.CrashedPredecessors(this.coordination.voterFile().register()));
-        CallerUpdates callers = new CallerUpdates(this.member, this.setup.cluster(), this.setup.types());
         this.member.gate().open();
         this.setup.cluster()
-            .open(new ClusterEventDispatcher(this.coordination, this, this.hosting, this.calling, this.refreshes,
-                    callers, lost));
+            .open(new ClusterEventDispatcher(this.coordination, this, this.hosting, this.calling, this.work.states(),
+                    this.refreshes, this.callers, lost));
         if (before != null) {
             // Mark this member's previous ID as departed. No other member reports that,
             // so its children would otherwise wait ten seconds for a takeover.
             this.coordination.post(new CoordinatorInput.Received(new Message.Goodbye(before)));
         }
-        this.hosting.start(this.calling.notifications()::renewSoon);
+        MessageLimits.warnAboutUnknownTypes(this.setup.states().messages(), this.setup.types().names());
+        this.work.startHosting();
         startLoop();
         awaitRegistry(before != null);
         requireSupportedMembers();
-        this.timer.add("inform the members that only call", callers);
-        this.timer.add("report blocked and stalled children", this.stalls);
-        this.timer.add("start or remove schedules", new ScheduleReconciler(this.member.self().application(),
-                this.coordination::members, this.coordination.records(), this.member.requests(), this.member::isReady));
-        LoadSampling sampling = this.coordination.ownership().distribution().loadSampling();
-        if (sampling != null) {
-            this.loadMeter = new LoadMeter(this.setup.hubId(), sampling, this::shareOfChildren,
-                    this.coordination::post);
-        }
+        this.work.startCoordinating(this.callers, this.stalls);
     }
 
     private void startLoop() {
@@ -119,9 +112,10 @@ final class Control implements Participation {
         this.coordination.loop().start((effects) -> {
             updateQuorumGuard();
             executor.executeAll(effects);
+            this.work.observe(this.coordination.members());
             for (Effect effect : effects) {
                 if (effect instanceof Effect.ScanMap scan) {
-                    this.hosting.work().states().expire(scan.expiredBefore());
+                    this.work.states().expire(scan.expiredBefore());
                 }
             }
         });
@@ -175,15 +169,6 @@ final class Control implements Participation {
         return coordinator().registry().synchronizer().hasScanned();
     }
 
-    /**
-     * Return this member's number of children relative to the average per member, scaled
-     * so that the average is 0.5.
-     */
-    private double shareOfChildren() {
-        double share = (double) this.coordination.records().size() / this.coordination.members().size();
-        return (share == 0) ? 0 : this.hosting.threads().size() / (2 * share);
-    }
-
     /** Does nothing if an operator has changed the cordon or a drain has begun. */
     @Override
     public void takeChildren() {
@@ -227,10 +212,7 @@ final class Control implements Participation {
     public void stop(Duration timeout) throws InterruptedException {
         this.departure.drainOnce(timeout);
         this.member.gate().shut();
-        if (this.loadMeter != null) {
-            this.loadMeter.close();
-        }
-        this.timer.close();
+        this.callers.job().cancel();
 
         this.coordination.loop().stop();
         if (!this.coordination.hasEnded()) {

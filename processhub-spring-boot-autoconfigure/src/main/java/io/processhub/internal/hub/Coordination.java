@@ -91,8 +91,8 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
     }
 
     @Override
-    public boolean isRejoining(long nanoTime) {
-        return this.loop.isRejoining(nanoTime);
+    public boolean isRejoining() {
+        return this.loop.isRejoining();
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.RollbackDetector;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -142,10 +143,10 @@ final class DatabaseMaintenance implements DueWork.Source {
 
     private void scanAfter(String key) {
         int size = this.pages.begin();
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         List<Map.Entry<ChildKey, Long>> page = ((ConditionalEntityStore) this.store.rows().entities()).scanEmpty(key,
                 size);
-        this.pages.completed(size, Duration.ofNanos(System.nanoTime() - begin));
+        this.pages.completed(size, Time.since(begin));
         this.empty = page.stream().filter((row) -> row.getValue() > 0 && EntityKeys.isEntity(row.getKey())).toList();
         this.sweptUpTo = (page.size() == size) ? page.getLast().getKey().value() : null;
     }

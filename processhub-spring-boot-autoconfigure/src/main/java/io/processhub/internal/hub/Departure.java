@@ -15,6 +15,7 @@ import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -115,12 +116,12 @@ final class Departure {
         if (request != null) {
             Thread.sleep(coordinator.finalRequestDelay());
         }
-        long deadline = System.nanoTime() + ARBITER_TIMEOUT.toNanos();
+        long deadline = Time.after(ARBITER_TIMEOUT);
         try {
             while (request != null) {
                 ArbiterRecord response = this.arbiter.ask(request)
                     .toCompletableFuture()
-                    .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    .get(deadline - Time.nanos(), TimeUnit.NANOSECONDS);
                 // An unchanged record means that the database ignores writes.
                 request = (response != null && response.number() != request.number())
                         ? coordinator.finalRequest(response) : null;

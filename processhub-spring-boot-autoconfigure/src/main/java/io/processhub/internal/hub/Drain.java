@@ -29,8 +29,9 @@ import io.processhub.internal.mailbox.MemberWork;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Polling;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -202,18 +203,17 @@ final class Drain {
      * timeout. Returns at most a few seconds after the timeout.
      */
     void await(Duration timeout) throws InterruptedException {
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         Duration forWork = timeout.minus(Collections.min(List.of(MOVE_TIME, timeout.dividedBy(2))));
         this.work.leaveWithin(forWork);
-        boolean done = awaitWork(forWork) || isDone(timeout.minusNanos(System.nanoTime() - begin));
+        boolean done = awaitWork(forWork) || isDone(timeout.minusNanos(Time.nanos() - begin));
         if (!done) {
             reportLeft(timeout);
         }
         this.threads.interruptAll();
         if (Polling.await(() -> this.threads.size() == 0, STOP_TIMEOUT)) {
             Polling.await(this.quiet, REDIRECT_TIMEOUT);
-            log.info("Hub {}: Leaving after {} ms{}", this.hubId,
-                    Duration.ofNanos(System.nanoTime() - begin).toMillis(),
+            log.info("Hub {}: Leaving after {} ms{}", this.hubId, Time.since(begin).toMillis(),
                     done ? "" : ", before all children were handed over; " + describePlacement());
         }
         else {

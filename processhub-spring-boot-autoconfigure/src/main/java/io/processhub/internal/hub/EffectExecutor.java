@@ -15,7 +15,7 @@ import io.processhub.Quorum;
 import io.processhub.internal.child.ChildThreads;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -62,9 +62,7 @@ final class EffectExecutor {
 
     private final Consumer<CoordinatorInput> signals;
 
-    private final FailureLog failures;
-
-    private final LogRateLimiter mapWarnings = new LogRateLimiter();
+    private final LogThrottle failures = new LogThrottle(log);
 
     /** The messages that have not been sent yet, by destination node. */
     private final Map<String, List<Message>> outgoing = new LinkedHashMap<>();
@@ -73,7 +71,7 @@ final class EffectExecutor {
             Requests requests, Runnable drained, LocalRanges ranges, ChildThreads threads,
             CheckpointCleaner checkpointCleaner, Consumer<CoordinatorInput> signals) {
         this.hubId = hubId;
-        this.failures = new FailureLog(hubId, System::nanoTime);
+
         this.cluster = cluster;
         this.map = map;
         this.arbiter = arbiter;
@@ -114,7 +112,7 @@ final class EffectExecutor {
      * otherwise wait for its response forever.
      */
     private void failed(Effect effect, Throwable failure) {
-        this.failures.add(new Effect.LogFailure("Failed to execute " + effect.getClass().getSimpleName(), failure));
+        report("Failed to execute " + effect.getClass().getSimpleName(), failure);
         if (effect instanceof Effect.CallMap call) {
             this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
         }
@@ -127,7 +125,7 @@ final class EffectExecutor {
                 this.cluster.send(this.outgoing);
             }
             catch (RuntimeException | Error ex) {
-                this.failures.add(new Effect.LogFailure("Failed to send messages", ex));
+                report("Failed to send messages", ex);
             }
             this.outgoing.clear();
         }
@@ -232,7 +230,7 @@ final class EffectExecutor {
             case Effect.ForgetNode forget -> this.cluster.forget(forget.node());
             case Effect.SetMergePreference merge -> this.cluster.prefer(merge.preference());
             case Effect.LogWarning warning -> log.warn("Hub {}: {}", this.hubId, warning.what());
-            case Effect.LogFailure report -> this.failures.add(report);
+            case Effect.LogFailure failed -> report(failed.what(), failed.failure());
             case Effect.PublishEvent tell -> publish(tell.event());
             case Effect.ContinueWork _ -> this.signals.accept(new CoordinatorInput.Tick());
             case Effect.Drained _ -> {
@@ -269,11 +267,12 @@ final class EffectExecutor {
             });
     }
 
+    private void report(String what, Throwable failure) {
+        this.failures.error(LogThrottle.at(what, failure), "Hub {}: {}; the hub continues", this.hubId, what, failure);
+    }
+
     private void warn(String outcome, String commands, @Nullable String cause) {
-        String suppressed = this.mapWarnings.next(outcome, System.nanoTime());
-        if (suppressed != null) {
-            log.warn("{} registry commands {}{}: {}", commands, outcome, suppressed, cause);
-        }
+        this.failures.warn(outcome, "{} registry commands {}: {}", commands, outcome, cause);
     }
 
     private void scan(Effect.ScanMap scan) {

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a member that runs children: their threads, states and ranges, and the
- * calls and messages that arrive for them. On a member that only calls, it stays empty
- * and is not started, but passes lookups and messages on to the workers. Thread-safe.
+ * calls and messages that arrive for them. On a member that only calls, it stays empty ,
+ * but passes lookups and messages on to the workers. Thread-safe.
  */
 final class Hosting implements IncomingCalls.Mailboxes {
 
@@ -61,8 +61,6 @@ final class Hosting implements IncomingCalls.Mailboxes {
 
     private final StatusOverlayRegistry registry;
 
-    private final HostingWork work;
-
     /**
      * Create the part without children.
      * @param calls supplies the outgoing calls, which are created after this part
@@ -82,14 +80,12 @@ final class Hosting implements IncomingCalls.Mailboxes {
                         this::activeMailbox, (key) -> activateForCaller(key, true), this::call),
                 member.background(), new MessageLimits.Members(member.id(), member.view()::members,
                         setup.cluster().texts(), this.runningWork::isLeaving, setup.execution().connections()));
-        this.threads = new ChildThreads(createHost(monitor), locator::isClaimed);
+        this.threads = new ChildThreads(createHost(monitor), member.scheduler(), locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
                 this::isQuiet);
         this.entityRequests = createEntityRequests();
         this.registry = new StatusOverlayRegistry(member.id(), member.view().records(), this.threads,
                 this.entityRequests, () -> member.gate().isOpen() && member.view().quorum().held());
-        this.work = new HostingWork(setup, member, this.threads, this.entityRequests, this.registry, this.delivery,
-                this::call);
     }
 
     private ChildHost createHost(ExecutionMonitor monitor) {
@@ -108,8 +104,8 @@ final class Hosting implements IncomingCalls.Mailboxes {
                 view.settings()::usesRanges);
         EntityEvents events = new EntityEvents(this.member.id(), this.setup.listener(), this.setup.cluster());
         Reactivation reactivation = new Reactivation(this.member.background(), this::call);
-        LocalRanges ranges = new LocalRanges(this.threads, rules, this.member.clock(),
-                () -> !view.isRejoining(System.nanoTime()), events, reactivation, this.member.background());
+        LocalRanges ranges = new LocalRanges(this.threads, rules, this.member.clock(), () -> !view.isRejoining(),
+                events, reactivation, this.member.background());
         return new EntityRequests(this.member.locator(), this.member.requests(), ranges,
                 new EntityDirectory(rules, ranges, this.threads, events, this.setup.cluster()), reactivation,
                 new ConcurrentHashMap<>());
@@ -159,18 +155,9 @@ final class Hosting implements IncomingCalls.Mailboxes {
     }
 
     /**
-     * Prepare to run children.
-     * @param statesInDoubt called when the database may have changed unnoticed
+     * Release the resources of the children, which have been handed over or interrupted.
      */
-    void start(Runnable statesInDoubt) {
-        MessageLimits.warnAboutUnknownTypes(this.setup.states().messages(), this.setup.types().names());
-        this.threads.open();
-        this.work.start(statesInDoubt);
-    }
-
-    /** End the background work. The children have been handed over or interrupted. */
     void stop() {
-        this.work.stop();
         this.delivery.limits().close();
         this.threads.close();
     }
@@ -205,10 +192,6 @@ final class Hosting implements IncomingCalls.Mailboxes {
 
     StatusOverlayRegistry registry() {
         return this.registry;
-    }
-
-    HostingWork work() {
-        return this.work;
     }
 
 }

@@ -10,10 +10,12 @@ import java.util.stream.Stream;
 
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -56,9 +58,9 @@ final class HubLoop {
 
     private final BatchLimit limit;
 
-    private final LoopLag lag = new LoopLag(System.nanoTime());
+    private final LoopLag lag = new LoopLag(Time.leaseNanos());
 
-    private volatile long awokeAt = System.nanoTime();
+    private volatile long awokeAt = Time.leaseNanos();
 
     /** Whether a pause was detected and the coordinator has not processed it yet. */
     private volatile boolean resuming;
@@ -95,7 +97,7 @@ final class HubLoop {
      * called from any thread.
      */
     Duration lag() {
-        return this.lag.longest(System.nanoTime());
+        return this.lag.longest(Time.leaseNanos());
     }
 
     void post(CoordinatorInput signal) {
@@ -110,10 +112,9 @@ final class HubLoop {
     }
 
     private void run() {
-        this.awokeAt = System.nanoTime();
+        this.awokeAt = Time.leaseNanos();
 
-        Runnable look = this::checkBlocked;
-        VirtualThreadSchedulerTuner.INSTANCE.add(look);
+        Job watchdog = Job.every(Job.TICK, "check the event loop", this::checkBlocked).start(Scheduler.WATCHDOG);
         try {
             while (this.running) {
                 decide(await());
@@ -123,7 +124,7 @@ final class HubLoop {
             // Exit the loop.
         }
         finally {
-            VirtualThreadSchedulerTuner.INSTANCE.remove(look);
+            watchdog.cancel();
         }
     }
 
@@ -146,7 +147,7 @@ final class HubLoop {
      * check of all children makes up for them.
      */
     private void decide(List<CoordinatorInput> signals) throws InterruptedException {
-        this.lag.begin(System.nanoTime());
+        this.lag.begin(Time.leaseNanos());
         this.watchdogChecks.set(0);
         this.deciding = true;
         try {
@@ -154,7 +155,7 @@ final class HubLoop {
             boolean votes = LoopQueue.isVote(signals.getFirst());
             this.effects.accept(this.coordinator.on(signals, this.clock.instant(), votes ? 0 : this.limit.get()));
             if (!votes) {
-                this.limit.record(System.nanoTime() - this.awokeAt, this.coordinator.hasBacklog());
+                this.limit.record(Time.leaseNanos() - this.awokeAt, this.coordinator.hasBacklog());
             }
         }
         catch (RuntimeException | Error ex) {
@@ -165,7 +166,7 @@ final class HubLoop {
         finally {
             this.deciding = false;
             this.resuming = false;
-            this.lag.end(System.nanoTime());
+            this.lag.end(Time.leaseNanos());
         }
     }
 
@@ -175,7 +176,7 @@ final class HubLoop {
         Instant due = this.coordinator.nextTick().isBefore(latest) ? this.coordinator.nextTick() : latest;
         List<CoordinatorInput> signals = this.queue.take(Math.max(0, Duration.between(now, due).toNanos()),
                 2 * this.limit.get());
-        long awake = System.nanoTime();
+        long awake = Time.leaseNanos();
         this.resuming = isOverdue(awake);
         this.awokeAt = awake;
         if (this.resuming) {
@@ -193,8 +194,8 @@ final class HubLoop {
      * Return whether this member may be outdated after a pause, even if the calling
      * thread has resumed before the loop.
      */
-    boolean isRejoining(long now) {
-        return this.running && (isOverdue(now) || this.resuming || this.coordinator.isRejoining());
+    boolean isRejoining() {
+        return this.running && (isOverdue(Time.leaseNanos()) || this.resuming || this.coordinator.isRejoining());
     }
 
 }

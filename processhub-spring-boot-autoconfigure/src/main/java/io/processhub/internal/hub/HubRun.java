@@ -14,15 +14,16 @@ import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.time.MonotonicClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * A hub on this member, from one start to the next stop. Restarting the hub creates a new
- * instance, which has a new boot ID. It only assembles the parts, each of which has its
- * own timers: {@link Hosting}, {@link Calling}, and either {@link Control} or
- * {@link CallOnlyMember}. Can be started once and stopped once. Thread-safe.
+ * instance, which has a new boot ID. It only assembles the parts: {@link Hosting},
+ * {@link Calling}, and either {@link Control} or {@link CallOnlyMember}, and their
+ * {@link PeriodicWork}. Can be started once and stopped once. Thread-safe.
  */
 final class HubRun {
 
@@ -41,7 +42,7 @@ final class HubRun {
 
     private final Participation participation;
 
-    private final PauseLog pauses;
+    private final PeriodicWork work;
 
     /**
      * Create an instance that has not started.
@@ -59,18 +60,23 @@ final class HubRun {
         this.member = MemberContext.of(setup, self, view, clock, firstNumber);
         this.hosting = new Hosting(setup, this.member, this::calls);
         this.calling = new Calling(setup, this.member, this.hosting);
+        this.work = new PeriodicWork(setup, this.member, this.hosting, this.calling);
         this.participation = (view instanceof Coordination coordination)
-                ? new Control(setup, this.member, coordination, this.hosting, this.calling, refreshes)
+                ? new Control(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes)
                 : new CallOnlyMember(setup, gate(), (WorkerView) view, this.hosting.entityRequests().directory(),
                         this.calling);
-        this.pauses = new PauseLog(setup.hubId());
     }
 
     /** See {@link Participation#start}. */
     void start(@Nullable MemberId before, boolean waits) throws InterruptedException {
-        this.participation.start(before, waits, this::end);
-        this.calling.start();
-        this.pauses.open();
+        this.work.startCalling();
+        try {
+            this.participation.start(before, waits, this::end);
+        }
+        catch (HubStartException ex) {
+            this.work.stop();
+            throw ex;
+        }
     }
 
     /** Handle the permanent loss of the cluster. */
@@ -91,8 +97,7 @@ final class HubRun {
     void stop(Duration timeout) throws InterruptedException {
         this.participation.stop(timeout);
         this.setup.arbiter().release();
-        this.calling.stop();
-        this.pauses.close();
+        this.work.stop();
         failAll();
         this.member.executor().shutdown();
     }
@@ -174,9 +179,8 @@ final class HubRun {
         return new Vitals(control().map(Control::loopLag).orElse(Duration.ZERO), this.member.lease().remaining(),
                 coordinator.map((own) -> own.registry().synchronizer().repairs()).orElse(0L),
                 coordinator.map(HubCoordinator::arbiterFailure).orElse(null), this.setup.isArbitrated(), stalled,
-                this.setup.states().store().durableWrites(), this.hosting.work().alarms(),
-                this.hosting.work().backlog(), this.hosting.threads().host().timers().failedActivation().get(),
-                this.hosting.work().undefinedTypes());
+                this.setup.states().store().durableWrites(), this.work.alarms(), this.work.backlog(),
+                this.hosting.threads().host().timers().failedActivation().get(), this.work.undefinedTypes());
     }
 
 }

@@ -64,7 +64,7 @@ interface HubView {
     }
 
     /** Return whether this view may be outdated after a pause. */
-    default boolean isRejoining(long nanoTime) {
+    default boolean isRejoining() {
         return false;
     }
 

@@ -2,8 +2,6 @@ package io.processhub.internal.hub;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
@@ -12,15 +10,13 @@ import io.processhub.LoadSampling;
 import io.processhub.distribution.LoadAverage;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.runtime.Threads;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.slf4j.Logger;
 
 /**
- * Periodically samples the load of this JVM on a dedicated thread and posts it to the
- * hub's loop.
+ * Samples the load of this JVM and posts it to the hub's loop.
  */
-final class LoadMeter implements AutoCloseable {
+final class LoadMeter {
 
     private static final Logger log = EscapingLogger.of(LoadMeter.class);
 
@@ -36,28 +32,23 @@ final class LoadMeter implements AutoCloseable {
 
     private final Consumer<CoordinatorInput> signals;
 
-    private final ScheduledThreadPoolExecutor executor;
-
     /**
-     * Create a meter and start sampling.
+     * Create a meter.
      * @param children supplies the relative number of children on this member, which is
      * 0.5 if it equals the average
      */
-    LoadMeter(String hubId, LoadSampling sampling, DoubleSupplier children, Consumer<CoordinatorInput> signals) {
+    LoadMeter(LoadSampling sampling, DoubleSupplier children, Consumer<CoordinatorInput> signals) {
         this.average = new LoadAverage(sampling);
         this.children = children;
         this.signals = signals;
-        this.executor = new ScheduledThreadPoolExecutor(1, Threads.platform("processhub-" + hubId + "-load"));
-        this.executor.scheduleWithFixedDelay(this::measure, 0, sampling.interval().toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void measure() {
+    void measure() {
         try {
             this.signals.accept(new CoordinatorInput.Load(
                     this.average.add(new LoadAverage.Sample(cpu(), queue(), this.children.getAsDouble(), memory()))));
         }
         catch (RuntimeException ex) {
-            // Do not rethrow: the executor would cancel all further measurements.
             log.debug("Failed to measure the load of this member; will retry", ex);
         }
     }
@@ -76,11 +67,6 @@ final class LoadMeter implements AutoCloseable {
     private static double memory() {
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
         return (heap.getMax() > 0) ? (double) heap.getUsed() / heap.getMax() : Double.NaN;
-    }
-
-    @Override
-    public void close() {
-        this.executor.shutdownNow();
     }
 
 }

@@ -453,7 +453,7 @@ public final class LocalHub implements Hub {
      * virtual thread scheduler.
      */
     public Map<ChildKey, String> carrierBlockers() {
-        return this.run.hosting().threads().carrierStarvation();
+        return this.run.hosting().threads().carrierStarvation().found();
     }
 
     /**

@@ -2,11 +2,13 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 
+import io.processhub.internal.time.Time;
+
 /**
  * Tracks the longest iteration of the hub's event loop in the last 30 to 60 seconds,
  * including the current iteration. An input that arrived at the start of that iteration
  * had to wait this long. Written by the loop and read by any thread. Times come from
- * {@link System#nanoTime()}.
+ * {@link Time#leaseNanos()}.
  */
 final class LoopLag {
 

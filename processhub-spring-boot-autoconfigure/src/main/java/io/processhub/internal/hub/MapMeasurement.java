@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.MemoryBudget;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -14,7 +14,7 @@ import org.slf4j.Logger;
  * measurement visits every local entry, so it is repeated only as often as the estimate
  * needs.
  */
-final class MapMeasurement implements Runnable {
+final class MapMeasurement {
 
     private static final Logger log = EscapingLogger.of(MapMeasurement.class);
 
@@ -34,31 +34,32 @@ final class MapMeasurement implements Runnable {
 
     private final BooleanSupplier enabled;
 
-    private final CoalescingTasks<MemoryBudget> measurements = new CoalescingTasks<>("processhub-measure",
-            this::measure, (_, failure) -> log.debug("Failed to measure the state maps; will retry.", failure));
-
-    private volatile long due = System.nanoTime() + MIN_INTERVAL;
+    private long due = Time.nanos() + MIN_INTERVAL;
 
     MapMeasurement(Checkpoints checkpoints, BooleanSupplier enabled) {
         this.checkpoints = checkpoints;
         this.enabled = enabled;
     }
 
-    @Override
-    public void run() {
+    /** Measure if that is due, and return whether the maps have changed since. */
+    boolean check() {
         MemoryBudget budget = this.checkpoints.memory();
-        if (this.measurements.size() == 0
-                && (System.nanoTime() - this.due >= 0 || budget.uncertainty() > MAX_UNCERTAINTY)
-                && this.enabled.getAsBoolean()) {
-            this.measurements.request(budget);
+        if ((Time.hasPassed(this.due) || budget.uncertainty() > MAX_UNCERTAINTY) && this.enabled.getAsBoolean()) {
+            try {
+                measure(budget);
+            }
+            catch (RuntimeException ex) {
+                log.debug("Failed to measure the state maps; will retry.", ex);
+            }
         }
+        return budget.uncertainty() > 0;
     }
 
     private void measure(MemoryBudget budget) {
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         this.due = begin + MIN_INTERVAL;
         budget.measureMaps(this.checkpoints.store()::measureLocalBytes);
-        this.due = begin + Math.clamp((System.nanoTime() - begin) * INTERVAL_FACTOR, MIN_INTERVAL, MAX_INTERVAL);
+        this.due = begin + Math.clamp((Time.nanos() - begin) * INTERVAL_FACTOR, MIN_INTERVAL, MAX_INTERVAL);
     }
 
 }

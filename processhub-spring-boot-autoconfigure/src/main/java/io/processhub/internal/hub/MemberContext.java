@@ -9,8 +9,9 @@ import io.processhub.MemberId;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.runtime.BackgroundWork;
-import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.MonotonicClock;
 
 /**
  * What the parts of a {@link HubRun} share. Thread-safe.
@@ -20,8 +21,8 @@ import io.processhub.internal.runtime.Threads;
  * @param firstNumber the exclusive lower bound for the numbers of requests
  */
 record MemberContext(Member self, HubView view, RequestGate gate, Requests requests, ChildLocator locator,
-        LeaseDeadline lease, InstantSource clock, BackgroundWork background, ExecutorService executor,
-        long firstNumber) {
+        LeaseDeadline lease, InstantSource clock, Scheduler scheduler, BackgroundWork background,
+        ExecutorService executor, long firstNumber) {
 
     static MemberContext of(HubSetup setup, Member self, HubView view, MonotonicClock clock, long firstNumber) {
         HubSettings settings = setup.settings();
@@ -34,7 +35,8 @@ record MemberContext(Member self, HubView view, RequestGate gate, Requests reque
                 new ChildLocator(self.id(), view, setup.map(), gate),
                 new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration(),
                         settings.lease().removalTimeout()),
-                clock, new BackgroundWork(setup.execution().connections()), executor, firstNumber);
+                clock, new Scheduler("processhub-" + setup.hubId() + "-timer"),
+                new BackgroundWork(setup.execution().connections()), executor, firstNumber);
     }
 
     MemberId id() {
@@ -48,7 +50,7 @@ record MemberContext(Member self, HubView view, RequestGate gate, Requests reque
 
     /** Return whether this member may activate entities and start schedules. */
     boolean isReady() {
-        return this.gate.isOpen() && this.view.quorum().held() && !this.view.isRejoining(System.nanoTime());
+        return this.gate.isOpen() && this.view.quorum().held() && !this.view.isRejoining();
     }
 
     /** Return whether this is the oldest member that is not leaving. */

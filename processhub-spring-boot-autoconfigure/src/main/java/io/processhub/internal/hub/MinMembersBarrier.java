@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.IntSupplier;
 
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.StartupWait;
+import io.processhub.internal.time.Polling;
 import org.slf4j.Logger;
 
 import org.springframework.context.ApplicationStartupAware;

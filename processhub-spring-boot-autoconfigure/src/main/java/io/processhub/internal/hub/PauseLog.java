@@ -3,11 +3,11 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /** Logs each pause of this member's process, and its length, once. */
-final class PauseLog implements Runnable, AutoCloseable {
+final class PauseLog implements Runnable {
 
     private static final Logger log = EscapingLogger.of(PauseLog.class);
 
@@ -15,32 +15,23 @@ final class PauseLog implements Runnable, AutoCloseable {
 
     private final String hubId;
 
-    private volatile long checkedAt;
+    private long checkedAt;
 
     PauseLog(String hubId) {
         this.hubId = hubId;
-    }
-
-    void open() {
-        this.checkedAt = System.nanoTime();
-        VirtualThreadSchedulerTuner.INSTANCE.add(this);
+        this.checkedAt = Time.leaseNanos();
     }
 
     /** Called ten times per second by a watchdog thread. */
     @Override
     public void run() {
-        long now = System.nanoTime();
+        long now = Time.leaseNanos();
         long gap = now - this.checkedAt;
         this.checkedAt = now;
         if (gap > MIN_PAUSE.toNanos()) {
             log.warn("Hub {}: This member did not run for {} s: its process was paused or starved of CPU time",
                     this.hubId, Math.round(gap / 1e8) / 10.0);
         }
-    }
-
-    @Override
-    public void close() {
-        VirtualThreadSchedulerTuner.INSTANCE.remove(this);
     }
 
 }

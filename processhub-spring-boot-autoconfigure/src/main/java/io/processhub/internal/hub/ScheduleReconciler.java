@@ -17,20 +17,19 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
  * Starts the children of the schedules that this member declares, and stops those of
  * schedules that its application no longer has on any member. A child source cannot do
  * this: it would disappear together with the last schedule, and several applications in
- * one hub would remove each other's schedules. Runs ten times a second on one thread;
- * never blocks.
+ * one hub would remove each other's schedules. Used by one thread at a time; never
+ * blocks.
  */
 final class ScheduleReconciler implements Runnable {
 
     private static final Logger log = EscapingLogger.of(ScheduleReconciler.class);
-
-    private static final int RUNS_PER_CHECK = 5;
 
     /**
      * Long enough for a member to restart, and shorter than the report of a stalled
@@ -55,8 +54,6 @@ final class ScheduleReconciler implements Runnable {
 
     private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
 
-    private int runs;
-
     ScheduleReconciler(Member.Application application, Supplier<List<Member>> members, RegistryView registry,
             Requests requests, BooleanSupplier ready) {
         this.members = members;
@@ -73,7 +70,7 @@ final class ScheduleReconciler implements Runnable {
 
     @Override
     public void run() {
-        if (this.runs++ % RUNS_PER_CHECK != 0 || !this.request.isDone()) {
+        if (!this.request.isDone()) {
             return;
         }
         if (!this.ready.getAsBoolean()) {
@@ -96,7 +93,7 @@ final class ScheduleReconciler implements Runnable {
     }
 
     private List<ChildKey> findRemoved(List<Member> members) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         Map<ChildKey, Long> current = new HashMap<>();
         List<ChildKey> removed = new ArrayList<>();
         for (ChildRecord record : this.registry.withTag(ScheduleKeys.TAG)) {

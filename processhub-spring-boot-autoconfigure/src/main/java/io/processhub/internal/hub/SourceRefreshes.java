@@ -18,9 +18,9 @@ import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.Polling;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
+import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
 
 /**

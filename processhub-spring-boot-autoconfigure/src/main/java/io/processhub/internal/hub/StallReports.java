@@ -13,17 +13,18 @@ import io.processhub.internal.child.ChildThreads;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.time.Time;
 
 /**
  * Shares blocked calls and stalled starts between members, so that any dashboard shows
  * them all. A member sends reports only while it has something to report, and a report
  * expires unless it is repeated. Thread-safe.
  */
-final class StallReports implements Runnable {
+final class StallReports {
 
     static final int MAX_BLOCKED = 10;
 
-    private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
+    static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private final MemberId self;
 
@@ -34,8 +35,6 @@ final class StallReports implements Runnable {
     private final Cluster cluster;
 
     private final Map<MemberId, Report> received = new ConcurrentHashMap<>();
-
-    private volatile long nextReport = System.nanoTime();
 
     private record Report(Message.Stalls stalls, long expiry) {
     }
@@ -48,24 +47,19 @@ final class StallReports implements Runnable {
     }
 
     void receive(Message.Stalls stalls) {
-        this.received.put(stalls.member(), new Report(stalls, System.nanoTime() + 3 * INTERVAL));
+        this.received.put(stalls.member(), new Report(stalls, Time.after(INTERVAL.multipliedBy(3))));
     }
 
     /** Return this member's report, followed by those of the others. */
     List<Message.Stalls> all() {
+        this.received.values().removeIf((report) -> Time.hasPassed(report.expiry()));
         return Stream.concat(Stream.of(localStalls()), this.received.values().stream().map(Report::stalls)).toList();
     }
 
-    @Override
-    public void run() {
-        long now = System.nanoTime();
-        this.received.values().removeIf((report) -> now - report.expiry() > 0);
-        if (now - this.nextReport >= 0) {
-            this.nextReport = now + INTERVAL;
-            Message.Stalls stalls = localStalls();
-            if (!stalls.stalled().isEmpty() || !stalls.blocked().isEmpty()) {
-                broadcast(stalls);
-            }
+    void report() {
+        Message.Stalls stalls = all().getFirst();
+        if (!stalls.stalled().isEmpty() || !stalls.blocked().isEmpty()) {
+            broadcast(stalls);
         }
     }
 

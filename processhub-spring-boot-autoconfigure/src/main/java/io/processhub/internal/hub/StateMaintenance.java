@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -18,10 +19,12 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.range.LocalRanges;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.ReplicatedStateStore;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 
@@ -31,7 +34,7 @@ import org.slf4j.Logger;
  * merge, or deleted on the other side of a partition. Also purges the records of old
  * deletions. This class is thread-safe.
  */
-final class StateMaintenance implements Runnable {
+final class StateMaintenance {
 
     private static final Logger log = EscapingLogger.of(StateMaintenance.class);
 
@@ -66,12 +69,12 @@ final class StateMaintenance implements Runnable {
 
     private final PassivatedEntityLoss passivated;
 
-    private final AtomicBoolean busy = new AtomicBoolean();
-
-    private volatile long purgedAt = System.nanoTime();
+    private volatile long purgedAt = Time.nanos();
 
     private volatile Runnable unsubscribe = () -> {
     };
+
+    private final Job job = Job.onDemand(Job.TICK, "check the stored states", this::check).blocking();
 
     StateMaintenance(ChildThreads children, LocalRanges ranges, Checkpoints checkpoints, ChildTypes types,
             BooleanSupplier merging, PassivatedEntityLoss passivated) {
@@ -85,21 +88,28 @@ final class StateMaintenance implements Runnable {
             .anyMatch((type) -> !checkpoints.store().isDurable(type));
     }
 
-    void open(DueWork polling) {
+    Job job() {
+        return this.job;
+    }
+
+    void open() {
         if (this.checkpoints.store().memory() instanceof ReplicatedStateStore map) {
             this.unsubscribe = map.onPartitionLost(() -> {
                 this.passivated.partitionLost();
-                this.due.set(true);
+                request();
             });
-            if (this.entitiesInMemory) {
-                polling.start("check the passivated entities", this.passivated);
-            }
         }
+    }
+
+    /** Return the check of the passivated entities, if any are kept only in memory. */
+    Optional<DueWork.Source> passivated() {
+        return (this.entitiesInMemory && this.checkpoints.store().memory() instanceof ReplicatedStateStore)
+                ? Optional.of(this.passivated) : Optional.empty();
     }
 
     void verifySoon() {
         this.includesRows.set(true);
-        this.due.set(true);
+        request();
     }
 
     void close() {
@@ -108,7 +118,7 @@ final class StateMaintenance implements Runnable {
 
     void nodesChanged(List<String> nodes) {
         this.introduced.retainAll(nodes);
-        this.due.set(true);
+        request();
     }
 
     /**
@@ -120,26 +130,21 @@ final class StateMaintenance implements Runnable {
             // Without a quorum, the other side may have changed the rows.
             this.includesRows.compareAndSet(false, !this.children.host().lease().isRequired());
             this.due.set(true);
-            run();
+            this.job.runWithin(Duration.ZERO);
         }
     }
 
-    /** Start a comparison if one is due. Never blocks. */
-    @Override
-    public void run() {
-        if ((this.due.get() || !this.failed.isEmpty()) && !this.merging.getAsBoolean() && !this.busy.getAndSet(true)) {
-            Threads.virtual("processhub-verify").start(() -> {
-                try {
-                    verify();
-                }
-                catch (InterruptedException ex) {
-                    Thread.currentThread().interrupt();
-                }
-                finally {
-                    this.busy.set(false);
-                }
-            });
+    private void request() {
+        this.due.set(true);
+        this.job.wake();
+    }
+
+    /** Run the comparison that is due, and return whether another one is. */
+    private boolean check() throws InterruptedException {
+        if (!this.merging.getAsBoolean()) {
+            verify();
         }
+        return this.due.get() || !this.failed.isEmpty();
     }
 
     private Set<ChildKey> affected() {
@@ -183,9 +188,9 @@ final class StateMaintenance implements Runnable {
      * never blocks.
      */
     void expire(Instant before) {
-        if (this.entitiesInMemory && System.nanoTime() - this.purgedAt > PURGE_INTERVAL
+        if (this.entitiesInMemory && Time.nanos() - this.purgedAt > PURGE_INTERVAL
                 && this.checkpoints.store().memory() instanceof ReplicatedStateStore map) {
-            this.purgedAt = System.nanoTime();
+            this.purgedAt = Time.nanos();
             Threads.virtual("processhub-purge").start(() -> {
                 try {
                     map.purgeDeletions(before);

@@ -1,5 +1,6 @@
 package io.processhub.internal.hub;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.OwnerStrategies;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +38,9 @@ import org.jspecify.annotations.Nullable;
  * coordinator. It polls the workers for their status, and one of them for the records of
  * the ordinary children. An outdated view only causes a redirect. Thread-safe.
  */
-final class WorkerView implements HubView, Runnable {
+final class WorkerView implements HubView {
 
     static final String NO_WORKER = "no worker is available, and this member only calls (processhub.cluster.call-only)";
-
-    private static final int RUNS_PER_POLL = 5;
 
     private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS,
             Threads.virtual("processhub-retry")::start);
@@ -75,7 +75,7 @@ final class WorkerView implements HubView, Runnable {
 
     private volatile boolean rejecting;
 
-    private int runs;
+    private final Job job = Job.every(Duration.ofMillis(500), "poll the workers", this::poll);
 
     WorkerView(HubSetup setup, Member self) {
         HubSettings own = setup.settings();
@@ -86,6 +86,10 @@ final class WorkerView implements HubView, Runnable {
         GuardedStrategies strategies = new GuardedStrategies(this.settings);
         this.ownership = new Ownership(strategies, strategies, this.view, (_) -> 0);
         this.changed = setup.watches()::changed;
+    }
+
+    Job job() {
+        return this.job;
     }
 
     @Override
@@ -123,7 +127,7 @@ final class WorkerView implements HubView, Runnable {
     synchronized void receive(Message.WorkerStatus status) {
         if (!status.equals(this.byNode.put(status.member().node(), status))) {
             refresh();
-            this.runs = 0;
+            this.job.runWithin(Job.TICK);
         }
     }
 
@@ -153,7 +157,7 @@ final class WorkerView implements HubView, Runnable {
         update.records().forEach((row) -> records.put(row.key(), row));
         records.forEach(this.view::mirror);
         if (update.more()) {
-            this.runs = 0;
+            this.job.runWithin(Job.TICK);
         }
         else {
             this.hasRegistry = true;
@@ -161,14 +165,7 @@ final class WorkerView implements HubView, Runnable {
         records.keySet().forEach(this.changed);
     }
 
-    @Override
-    public synchronized void run() {
-        if (this.runs++ % RUNS_PER_POLL == 0) {
-            poll();
-        }
-    }
-
-    private void poll() {
+    private synchronized void poll() {
         String source = this.serving.isEmpty() ? "" : this.serving.getFirst().node();
         this.nodes.forEach((node) -> this.cluster.send(node,
                 new Message.PollWorker(this.self.node(), node.equals(source) ? this.view.digest() : List.of())));
@@ -183,7 +180,7 @@ final class WorkerView implements HubView, Runnable {
                 (key) -> quorum().held() ? CompletableFuture.completedFuture(key).thenCompose(locator::read)
                         : CompletableFuture.failedFuture(new ProcessHubException(NO_WORKER)),
                 (key) -> CompletableFuture.<@Nullable Claim>supplyAsync(() -> nextAttempt(key), AFTER_PAUSE),
-                (key) -> EntityKeys.isEntity(key) ? probableOwner(key) : null, (_) -> false);
+                (key) -> EntityKeys.isEntity(key) ? probableOwner(key) : null, () -> false);
     }
 
     private Claim nextAttempt(ChildKey entity) {

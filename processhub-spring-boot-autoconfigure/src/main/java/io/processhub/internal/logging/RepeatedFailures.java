@@ -6,9 +6,10 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.time.Backoff;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -24,33 +25,29 @@ public final class RepeatedFailures {
 
     private static final Logger log = EscapingLogger.of(RepeatedFailures.class);
 
-    private static final long FIRST_INTERVAL = Duration.ofSeconds(10).toNanos();
-
-    private static final long MAX_INTERVAL = Duration.ofMinutes(1).toNanos();
+    private static final Backoff INTERVALS = Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(1));
 
     /** Further causes of one event are counted together. */
     private static final int MAX_CAUSES = 10;
 
     private static final int MAX_DETAIL_LENGTH = 300;
 
-    private final LongSupplier nanos;
-
     private final Map<String, Map<Object, Count>> events = new HashMap<>();
 
     private static final class Count {
 
-        private long since;
+        private long since = Time.nanos();
 
-        private long interval = FIRST_INTERVAL;
+        private int summaries;
 
         private long repetitions;
 
         private String latest = "";
 
-    }
+        boolean isDue() {
+            return Time.since(this.since).compareTo(INTERVALS.delay(this.summaries + 1)) >= 0;
+        }
 
-    public RepeatedFailures(LongSupplier nanos) {
-        this.nanos = nanos;
     }
 
     /**
@@ -75,9 +72,7 @@ public final class RepeatedFailures {
         Object key = (causes.size() < MAX_CAUSES || causes.containsKey(cause)) ? cause : this;
         Count count = causes.get(key);
         if (count == null) {
-            count = new Count();
-            count.since = this.nanos.getAsLong();
-            causes.put(key, count);
+            causes.put(key, new Count());
             return true;
         }
         count.repetitions++;
@@ -96,18 +91,16 @@ public final class RepeatedFailures {
     }
 
     private synchronized List<String> takeCounts(boolean all) {
-        long now = this.nanos.getAsLong();
         List<String> lines = new ArrayList<>();
         this.events.forEach((event, causes) -> {
-            causes.values().removeIf((count) -> count.repetitions == 0 && now - count.since >= count.interval);
+            causes.values().removeIf((count) -> count.repetitions == 0 && count.isDue());
             for (Count count : causes.values()) {
-                if (count.repetitions > 0 && (all || now - count.since >= count.interval)) {
+                if (count.repetitions > 0 && (all || count.isDue())) {
                     lines.add(event + ": " + count.repetitions + " more in the last "
-                            + Math.max(1, Duration.ofNanos(now - count.since).toSeconds()) + " s. The latest was "
-                            + count.latest);
+                            + Math.max(1, Time.since(count.since).toSeconds()) + " s. The latest was " + count.latest);
                     count.repetitions = 0;
-                    count.since = now;
-                    count.interval = Math.min(2 * count.interval, MAX_INTERVAL);
+                    count.since = Time.nanos();
+                    count.summaries++;
                 }
             }
         });

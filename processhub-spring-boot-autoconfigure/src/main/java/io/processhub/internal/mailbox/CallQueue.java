@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ final class CallQueue {
     private long bytes;
 
     /**
-     * The {@link System#nanoTime()} at which the queue is next scanned for expired calls.
+     * The {@link Time#nanos()} at which the queue is next scanned for expired calls.
      */
     private long earliestDeadline;
 
@@ -122,10 +123,10 @@ final class CallQueue {
 
     /** Drop expired calls. Their callers have timed out and expect no response. */
     void dropExpired() {
-        if (!this.entries.isEmpty() && System.nanoTime() - this.earliestDeadline >= 0) {
+        if (!this.entries.isEmpty() && Time.hasPassed(this.earliestDeadline)) {
             remove(MailboxWork::isExpired);
             // Wait 10 ms before the next scan, so that not every call triggers one.
-            this.earliestDeadline = System.nanoTime() + 10_000_000;
+            this.earliestDeadline = Time.nanos() + 10_000_000;
         }
     }
 

@@ -3,6 +3,7 @@ package io.processhub.internal.mailbox;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,8 @@ final class CallStartLatch {
     private @Nullable ChildMethods methods;
 
     /**
-     * The {@link System#nanoTime()} at which the wait ends, or {@code null} if the child
-     * is ready.
+     * The {@link Time#nanos()} at which the wait ends, or {@code null} if the child is
+     * ready.
      */
     private @Nullable Long readyBy;
 
@@ -44,7 +45,7 @@ final class CallStartLatch {
     /** Make calls wait from now on, because {@code run} is about to be invoked. */
     synchronized void arm(ChildMethods methods) {
         this.methods = methods;
-        this.readyBy = System.nanoTime() + (methods.isSilent() ? SILENT_TYPE_TIMEOUT : READY_TIMEOUT).toNanos();
+        this.readyBy = Time.nanos() + (methods.isSilent() ? SILENT_TYPE_TIMEOUT : READY_TIMEOUT).toNanos();
         this.signaled = false;
     }
 
@@ -67,7 +68,7 @@ final class CallStartLatch {
     /** Wait until the child is ready or the latch is closed. */
     synchronized void await() throws InterruptedException {
         while (this.readyBy != null && !this.closed) {
-            long left = this.readyBy - System.nanoTime();
+            long left = this.readyBy - Time.nanos();
             if (left > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             }

@@ -18,6 +18,7 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.runtime.BackgroundScope;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
@@ -197,7 +198,7 @@ public final class Callee {
             else if (thrown == null) {
                 if (stage != null) {
                     RunningWork.Piece piece = ChildThread.currentPiece();
-                    piece.continueElsewhere(System.nanoTime());
+                    piece.continueElsewhere(Time.nanos());
                     stage.whenComplete((_, _) -> piece.end());
                 }
                 unit.finish(null);
@@ -275,7 +276,7 @@ public final class Callee {
             call.reply(unconfirmed);
             return;
         }
-        token.continueElsewhere((call instanceof IncomingCall) ? call.deadline() : System.nanoTime());
+        token.continueElsewhere((call instanceof IncomingCall) ? call.deadline() : Time.nanos());
         long caller = Thread.currentThread().threadId();
         result.whenComplete((reply, failure) -> {
             outcome.unit().resultCompleted();

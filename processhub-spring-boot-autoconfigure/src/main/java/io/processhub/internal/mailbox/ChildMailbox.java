@@ -17,6 +17,7 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.LazyCollections;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
@@ -411,10 +412,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      * calls.
      */
     public synchronized List<MailboxWork> closeAfterFirstCall(Duration timeout) {
-        long end = System.nanoTime() + timeout.toNanos();
+        long end = Time.after(timeout);
         try {
-            while (this.waiting.isEmpty() && !this.closed && end - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            while (this.waiting.isEmpty() && !this.closed && end - Time.nanos() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, end - Time.nanos());
             }
         }
         catch (InterruptedException ex) {
@@ -470,10 +471,10 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     }
 
     private synchronized boolean awaitQuiet(Duration grace) {
-        long end = System.nanoTime() + grace.toNanos();
+        long end = Time.after(grace);
         try {
             while (!this.running.isEmpty()) {
-                long left = end - System.nanoTime();
+                long left = end - Time.nanos();
                 if (left <= 0) {
                     return false;
                 }

@@ -1,5 +1,6 @@
 package io.processhub.internal.mailbox;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildCallException;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,16 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeferredTasks {
 
-    private static final long FIRST_DELAY_MILLIS = 250;
-
-    private static final long MAX_DELAY_MILLIS = 4000;
+    private static final Backoff DELAYS = Backoff.doubling(Duration.ofMillis(250), Duration.ofSeconds(4));
 
     private final ChildMailbox mailbox;
 
     /** Only the first task is offered to the mailbox. */
     private final Deque<LocalTask> tasks = new ArrayDeque<>();
 
-    private long delayMillis = FIRST_DELAY_MILLIS;
+    private int deferrals;
 
     DeferredTasks(ChildMailbox mailbox) {
         this.mailbox = mailbox;
@@ -58,11 +58,11 @@ final class DeferredTasks {
             this.tasks.add(task);
             return;
         }
+        long millis = DELAYS.delay(++this.deferrals).toMillis();
         CompletableFuture
-            .delayedExecutor(ThreadLocalRandom.current().nextLong(this.delayMillis / 2, this.delayMillis),
-                    TimeUnit.MILLISECONDS, Threads.virtual("processhub-deferred")::start)
+            .delayedExecutor(ThreadLocalRandom.current().nextLong(millis / 2, millis), TimeUnit.MILLISECONDS,
+                    Threads.virtual("processhub-deferred")::start)
             .execute(() -> offer(task));
-        this.delayMillis = Math.min(2 * this.delayMillis, MAX_DELAY_MILLIS);
     }
 
     private void continueAfter(LocalTask task) {
@@ -73,7 +73,7 @@ final class DeferredTasks {
 
     private synchronized @Nullable LocalTask next() {
         this.tasks.removeFirst();
-        this.delayMillis = FIRST_DELAY_MILLIS;
+        this.deferrals = 0;
         LocalTask next = this.tasks.peekFirst();
         Optional.ofNullable(next).ifPresent(this::continueAfter);
         return next;

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.UUID;
 
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ public record IdempotencyKey(UUID hash, long sentAt, boolean retry, UUID request
     private static final String ENTRY = "idempotency-key";
 
     public static IdempotencyKey of(String method, String key, String user) {
-        return new IdempotencyKey(TextDigest.of(method + '\n' + key), System.currentTimeMillis(), false,
+        return new IdempotencyKey(TextDigest.of(method + '\n' + key), Time.WALL.millis(), false,
                 TextDigest.of(user.length() + " " + user + key));
     }
 

@@ -4,6 +4,7 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param round a number that the caller increases whenever accepted calls are returned to
  * it, so that the child's member can reject calls that would overtake them
- * @param deadline the {@link System#nanoTime()} at which the caller times out
+ * @param deadline the {@link Time#nanos()} at which the caller times out
  * @param context the entries that were propagated from the caller
  */
 public record IncomingCall(MemberId caller, ChildKey key, long number, long round, String method,

@@ -2,6 +2,8 @@ package io.processhub.internal.mailbox;
 
 import java.time.Duration;
 
+import io.processhub.internal.time.Time;
+
 /** Work that names a method and carries its arguments. */
 public sealed interface Invocation extends MailboxWork permits IncomingCall, MessageAttempt {
 
@@ -14,7 +16,7 @@ public sealed interface Invocation extends MailboxWork permits IncomingCall, Mes
 
     /** Return the time until the caller times out. */
     default Duration timeLeft() {
-        return Duration.ofNanos(Math.max(1, deadline() - System.nanoTime()));
+        return Duration.ofNanos(Math.max(1, deadline() - Time.nanos()));
     }
 
 }

@@ -4,6 +4,7 @@ import java.util.Map;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.internal.time.Time;
 
 /**
  * Work that a {@link ChildMailbox} queues and executes: a call, a stored message, or a
@@ -30,11 +31,11 @@ public sealed interface MailboxWork permits Invocation, LocalTask {
     }
 
     /**
-     * Return the {@link System#nanoTime()} at which the caller times out. Work without a
+     * Return the {@link Time#nanos()} at which the caller times out. Work without a
      * caller never expires.
      */
     default long deadline() {
-        return System.nanoTime() + Long.MAX_VALUE / 2;
+        return Time.nanos() + Long.MAX_VALUE / 2;
     }
 
     /**
@@ -46,7 +47,7 @@ public sealed interface MailboxWork permits Invocation, LocalTask {
     }
 
     default boolean isExpired() {
-        return System.nanoTime() - deadline() >= 0;
+        return Time.hasPassed(deadline());
     }
 
     /** Return whether another child made this call and tagged it with the given ID. */

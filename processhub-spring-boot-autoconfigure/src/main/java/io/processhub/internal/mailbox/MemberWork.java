@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +51,7 @@ public final class MemberWork {
 
     /** Begin no more background work, and let moves wait for the given time. */
     public synchronized void leaveWithin(Duration timeout) {
-        this.deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
+        this.deadline = Time.nanos() + TimeUnit.NANOSECONDS.convert(timeout);
     }
 
     public boolean isLeaving() {
@@ -60,7 +61,7 @@ public final class MemberWork {
     /** Return whether this member is leaving and no longer waits for running work. */
     boolean isOverdue() {
         Long end = this.deadline;
-        return end != null && System.nanoTime() - end >= 0;
+        return end != null && Time.hasPassed(end);
     }
 
 }

@@ -17,6 +17,7 @@ import io.processhub.MemberId;
 import io.processhub.internal.json.SharedValues;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ArgsError;
 import io.processhub.internal.type.DeclaredExceptions;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ public final class OutgoingCall {
 
     /**
      * Create a call that has not been sent yet.
-     * @param deadline the {@link System#nanoTime()} at which the call times out
+     * @param deadline the {@link Time#nanos()} at which the call times out
      * @param context the entries to propagate, see {@link ChildObserver.ObservedCall}
      */
     public OutgoingCall(ChildKey key, String method, IncomingArguments args, Type replyType, long deadline,
@@ -78,7 +79,7 @@ public final class OutgoingCall {
 
     /** Prevent this call from being sent or executed. */
     void expire() {
-        this.deadline = System.nanoTime();
+        this.deadline = Time.nanos();
     }
 
     /** Estimate how many bytes this call occupies while it waits. */
@@ -120,7 +121,7 @@ public final class OutgoingCall {
     }
 
     public long nanosLeft() {
-        return this.deadline - System.nanoTime();
+        return this.deadline - Time.nanos();
     }
 
     public boolean isExpired(long now) {

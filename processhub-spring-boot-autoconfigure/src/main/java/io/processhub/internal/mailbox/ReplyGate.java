@@ -17,6 +17,7 @@ import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateJournal.Admission;
 import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.CallTransaction.Trigger;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.TransactionalState;
@@ -66,7 +67,7 @@ public final class ReplyGate {
         return this.lastUsedMillis;
     }
 
-    /** Return when the latest call ended, as a value of {@link System#nanoTime()}. */
+    /** Return when the latest call ended, as a value of {@link Time#nanos()}. */
     public long lastUsedNanos() {
         return this.lastUsedNanos;
     }
@@ -74,7 +75,7 @@ public final class ReplyGate {
     /** Record that the child was used just now, which restarts its idle timeout. */
     public void touch() {
         this.lastUsedMillis = this.clock.millis();
-        this.lastUsedNanos = System.nanoTime();
+        this.lastUsedNanos = Time.nanos();
     }
 
     /**

@@ -15,10 +15,11 @@ import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.protocol.LazyCollections;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -38,7 +39,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
 
     private static final Logger log = EscapingLogger.of(RunningWork.class);
 
-    private static final LogRateLimiter warnings = new LogRateLimiter();
+    private static final LogThrottle warnings = new LogThrottle(log);
 
     private static final long HOLD_ALL = Duration.ofMillis(500).toNanos();
 
@@ -90,7 +91,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
             return true;
         }
         if (current.held.add(mailbox) && current.held.size() == 1) {
-            long left = current.roundStart + current.holdAll - System.nanoTime();
+            long left = current.roundStart + current.holdAll - Time.nanos();
             CompletableFuture.delayedExecutor((left > 0) ? left : HOLD_ALL, TimeUnit.NANOSECONDS, Runnable::run)
                 .execute(this::retryHeld);
         }
@@ -98,7 +99,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
     }
 
     private boolean holds(Wait current, String method, boolean ifSlow) {
-        long elapsed = System.nanoTime() - current.roundStart;
+        long elapsed = Time.nanos() - current.roundStart;
         if (elapsed < current.holdAll || !ifSlow) {
             return elapsed < current.holdAll;
         }
@@ -192,7 +193,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
     }
 
     private void beginRound(Wait current) {
-        current.roundStart = System.nanoTime();
+        current.roundStart = Time.nanos();
         current.awaited = new HashSet<>(this.running);
         Runnable onEnded = current.onEnded;
         if (onEnded != null && (this.running.isEmpty() || this.member.isOverdue())) {
@@ -260,14 +261,13 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
     }
 
     private boolean hasExpired(Piece piece) {
-        boolean expired = piece.detachedAt != null && !piece.isSection() && System.nanoTime() - piece.callerDeadline > 0
-                && Duration.ofNanos(System.nanoTime() - piece.detachedAt).compareTo(this.member.maxDeferTime()) > 0;
-        String suppressed = expired ? warnings.next(piece.method, System.nanoTime()) : null;
-        if (suppressed != null) {
-            log.warn(
+        boolean expired = piece.detachedAt != null && !piece.isSection() && Time.hasPassed(piece.callerDeadline)
+                && Time.since(piece.detachedAt).compareTo(this.member.maxDeferTime()) > 0;
+        if (expired) {
+            warnings.warn(piece.method,
                     "The future that child {} returned from {} has not completed within {}"
-                            + " (processhub.migration.hot-swap.max-defer-time). The child may now be passivated{}.",
-                    piece.key, piece.method, this.member.maxDeferTime(), suppressed);
+                            + " (processhub.migration.hot-swap.max-defer-time). The child may now be passivated.",
+                    piece.key, piece.method, this.member.maxDeferTime());
         }
         return expired;
     }
@@ -279,7 +279,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
 
         private final String method;
 
-        private final long since = System.nanoTime();
+        private final long since = Time.nanos();
 
         private @Nullable Thread thread;
 
@@ -310,7 +310,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
             synchronized (RunningWork.this) {
                 this.parts++;
                 this.thread = null;
-                this.detachedAt = System.nanoTime();
+                this.detachedAt = Time.nanos();
                 this.callerDeadline = deadline;
                 RunningWork.this.member.monitor().backlogs().add(RunningWork.this);
             }
@@ -319,7 +319,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
         void end() {
             synchronized (RunningWork.this) {
                 if (--this.parts == 0 && RunningWork.this.running.contains(this)) {
-                    long elapsed = System.nanoTime() - this.since;
+                    long elapsed = Time.nanos() - this.since;
                     Long duration = (elapsed < QUICK) ? 0 : elapsed;
                     if (!duration.equals(RunningWork.this.durations.get(this.method))) {
                         RunningWork.this.durations.put(this.method, duration);

@@ -8,6 +8,7 @@ import java.util.function.ToIntFunction;
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -37,7 +38,7 @@ final class BacklogLimit {
 
     private static final class Estimate {
 
-        private long countedAt = System.nanoTime() - COUNT_VALIDITY;
+        private long countedAt = Time.nanos() - COUNT_VALIDITY;
 
         private long counted;
 
@@ -62,11 +63,11 @@ final class BacklogLimit {
     boolean admit(ChildKey receiver) {
         synchronized (this) {
             Estimate estimate = estimate(receiver);
-            boolean outdated = System.nanoTime() - estimate.countedAt >= COUNT_VALIDITY;
+            boolean outdated = Time.nanos() - estimate.countedAt >= COUNT_VALIDITY;
             if (estimate.counted + estimate.added < this.limit) {
                 estimate.added++;
                 if (outdated && estimate.counted + estimate.added >= this.step) {
-                    estimate.countedAt = System.nanoTime();
+                    estimate.countedAt = Time.nanos();
                     this.recounts.request(receiver);
                 }
                 return true;
@@ -94,7 +95,7 @@ final class BacklogLimit {
         int due = this.counter.applyAsInt(receiver);
         synchronized (this) {
             Estimate estimate = estimate(receiver);
-            estimate.countedAt = System.nanoTime();
+            estimate.countedAt = Time.nanos();
             estimate.counted = due;
             estimate.added = Math.max(0, estimate.added - before);
         }

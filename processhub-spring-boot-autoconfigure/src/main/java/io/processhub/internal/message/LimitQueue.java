@@ -15,9 +15,10 @@ import java.util.function.BiPredicate;
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.ReceiverSettings;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -57,7 +58,7 @@ final class LimitQueue {
 
     private final Semaphore changes = new Semaphore(0);
 
-    private final LogRateLimiter warnings = new LogRateLimiter();
+    private final LogThrottle warnings = new LogThrottle(log);
 
     private boolean exchanging;
 
@@ -113,10 +114,9 @@ final class LimitQueue {
             return exchange();
         }
         catch (RuntimeException | Error ex) {
-            String suppressed = this.closed ? null : this.warnings.next(this.name, System.nanoTime());
-            if (suppressed != null) {
-                log.warn("Failed to update the message limit '{}' in the cluster; its messages wait{}: {}", this.name,
-                        suppressed, FailureText.withRoot(ex));
+            if (!this.closed) {
+                this.warnings.warn("", "Failed to update the message limit '{}' in the cluster; its messages wait: {}",
+                        this.name, FailureText.withRoot(ex));
             }
             return CHECK_INTERVAL;
         }
@@ -137,7 +137,7 @@ final class LimitQueue {
                 this.waiting.clear();
             }
             proposal = this.share.propose(LimitShare.decode(stored), exhausted ? 0 : this.waiting.size(), present,
-                    System.nanoTime());
+                    Time.nanos());
         }
         String next = LimitShare.encode(proposal.table());
         if ((!next.equals(stored) || proposal.permits() > 0) && !this.members.texts().replace(key, stored, next)) {
@@ -200,14 +200,14 @@ final class LimitQueue {
         @Override
         public void started() {
             synchronized (LimitQueue.this) {
-                LimitQueue.this.share.start(this.permit, System.nanoTime());
+                LimitQueue.this.share.start(this.permit, Time.nanos());
             }
         }
 
         @Override
         public void release() {
             synchronized (LimitQueue.this) {
-                LimitQueue.this.share.end(this.permit, System.nanoTime());
+                LimitQueue.this.share.end(this.permit, Time.nanos());
             }
             LimitQueue.this.changes.release();
         }

@@ -34,6 +34,7 @@ import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.MessageOutbox;
 import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +107,7 @@ public final class MessageDelivery implements MessageOutbox {
 
     private final StatementLimit connections = new StatementLimit();
 
-    private final RepeatedFailures failures = new RepeatedFailures(System::nanoTime);
+    private final RepeatedFailures failures = new RepeatedFailures();
 
     private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
 
@@ -293,7 +294,7 @@ public final class MessageDelivery implements MessageOutbox {
 
     private boolean process(List<StoredMessage> first, long firstReadAt,
             BiFunction<StoredMessage, Long, Attempted> attempt, Turn turn) {
-        long end = System.nanoTime() + TURN;
+        long end = Time.nanos() + TURN;
         List<StoredMessage> page = first;
         int limit = SMALL_PAGE;
         long readAt = firstReadAt;
@@ -306,7 +307,7 @@ public final class MessageDelivery implements MessageOutbox {
                     continue;
                 }
                 // A page that has been read may take a second turn's time.
-                if (attempted++ > 0 && (System.nanoTime() - end > TURN || !turn.mayContinue())) {
+                if (attempted++ > 0 && (Time.nanos() - end > TURN || !turn.mayContinue())) {
                     return true;
                 }
                 Attempted result = (outcome != null && outcome.verdict() == Verdict.NO_RECEIVER)
@@ -327,7 +328,7 @@ public final class MessageDelivery implements MessageOutbox {
             if (page.size() < limit) {
                 return false;
             }
-            long left = end - System.nanoTime();
+            long left = end - Time.nanos();
             if (left < 0) {
                 return true;
             }

@@ -13,6 +13,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.MessageStore.Due;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -53,7 +54,7 @@ public final class MessagePoller implements DueWork.Source {
     /** Counts what the sweep has read since it last began. */
     private MessageLimits.Census swept;
 
-    private long nextSnapshotCheck = System.nanoTime();
+    private long nextSnapshotCheck = Time.nanos();
 
     private long polls;
 
@@ -105,12 +106,12 @@ public final class MessagePoller implements DueWork.Source {
     /** A server may deny access to its statistics, which must not stop the delivery. */
     private void checkSnapshots(MessageStore store) {
         try {
-            if (System.nanoTime() - this.nextSnapshotCheck >= 0) {
+            if (Time.hasPassed(this.nextSnapshotCheck)) {
                 store.checkSnapshots();
             }
         }
         catch (RuntimeException ex) {
-            this.nextSnapshotCheck = System.nanoTime() + SNAPSHOT_RETRY;
+            this.nextSnapshotCheck = Time.nanos() + SNAPSHOT_RETRY;
             log.debug("Failed to look for long snapshots; will retry.", ex);
         }
     }

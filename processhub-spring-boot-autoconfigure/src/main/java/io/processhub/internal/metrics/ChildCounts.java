@@ -10,6 +10,7 @@ import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.hub.StatusOverlayRegistry;
+import io.processhub.internal.time.Time;
 
 /**
  * Counts this member's children by type, state and role. One scan of the registry
@@ -30,7 +31,7 @@ final class ChildCounts {
 
     private Map<Kind, Integer> counts = Map.of();
 
-    private long countedAt = System.nanoTime() - VALID;
+    private long countedAt = Time.nanos() - VALID;
 
     /** The combination of tags by which children are counted. */
     record Kind(String type, Claim.State state, Role role) {
@@ -46,7 +47,7 @@ final class ChildCounts {
     }
 
     synchronized int count(Kind kind) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         if (now - this.countedAt >= VALID) {
             this.counts = count();
             this.countedAt = now;

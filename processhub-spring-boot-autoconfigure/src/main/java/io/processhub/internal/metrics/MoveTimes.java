@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.time.Time;
 
 /**
  * Counts the planned moves to this member and the time for which the moved children were
@@ -35,14 +36,14 @@ final class MoveTimes {
     }
 
     synchronized void onEvent(ProcessHubEvent.ChildMoved event) {
-        this.inFlight.put(event.key(), new Departure(event.epoch(), System.nanoTime()));
+        this.inFlight.put(event.key(), new Departure(event.epoch(), Time.nanos()));
     }
 
     synchronized void onEvent(ProcessHubEvent.ChildStarted event) {
         Departure departure = this.inFlight.remove(event.key());
         if (departure != null && departure.epoch() == event.epoch()) {
             this.arrived++;
-            this.nanos += System.nanoTime() - departure.at();
+            this.nanos += Time.nanos() - departure.at();
         }
     }
 

@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.processhub.internal.runtime.TlsStatus;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /** Binds the meter for TLS between members, which all hubs of a member share. */
@@ -25,7 +26,7 @@ public record TlsMeters(@Nullable TlsStatus tls) implements MeterBinder {
 
     private static double secondsLeft(TlsStatus tls) {
         Instant expiry = tls.certificateExpiry();
-        return (expiry != null) ? (double) Duration.between(Instant.now(), expiry).toSeconds() : Double.NaN;
+        return (expiry != null) ? (double) Duration.between(Time.now(), expiry).toSeconds() : Double.NaN;
     }
 
 }

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,8 +46,6 @@ public final class CarrierStarvationDetector implements Runnable {
 
     private volatile Map<ChildKey, String> found = Map.of();
 
-    private final RunningClock clock = new RunningClock(System::nanoTime);
-
     private int runs;
 
     /**
@@ -70,8 +69,7 @@ public final class CarrierStarvationDetector implements Runnable {
 
     @Override
     public void run() {
-        this.clock.tick();
-        long now = this.clock.nanos();
+        long now = Time.runningNanos();
         this.suspects.replaceAll((thread, suspect) -> check(thread, suspect, now));
         this.suspects.entrySet().removeIf((entry) -> !entry.getValue().carrier().equals(carrier(entry.getKey())));
         this.seen.forEach((thread, key) -> suspect(key, thread, now));

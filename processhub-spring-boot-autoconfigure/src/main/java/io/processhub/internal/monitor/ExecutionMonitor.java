@@ -16,6 +16,7 @@ import io.processhub.internal.monitor.ExecutionSettings.OnBlocked;
 import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -24,14 +25,11 @@ import org.slf4j.Logger;
  * callbacks that do not return, drops expired calls that are queued behind them, and
  * triggers deadlock checks for waiting threads.
  * <p>
- * The monitor runs ten times a second on a platform thread, and visits only busy
- * children. This class is thread-safe.
+ * The monitor visits only busy children. This class is thread-safe.
  */
-public final class ExecutionMonitor implements Runnable {
+public final class ExecutionMonitor {
 
     private static final Logger log = EscapingLogger.of(ExecutionMonitor.class);
-
-    private static final int RUNS_PER_REPORT = 5;
 
     private final ExecutionSettings settings;
 
@@ -46,11 +44,7 @@ public final class ExecutionMonitor implements Runnable {
 
     private volatile List<Watch> blocked = List.of();
 
-    private final RunningClock clock = new RunningClock(System::nanoTime);
-
-    private final RepeatedFailures failures = new RepeatedFailures(System::nanoTime);
-
-    private int runs;
+    private final RepeatedFailures failures = new RepeatedFailures();
 
     public ExecutionMonitor(ExecutionSettings settings) {
         this.settings = settings;
@@ -123,19 +117,20 @@ public final class ExecutionMonitor implements Runnable {
             .toList();
     }
 
-    @Override
-    public void run() {
-        this.clock.tick();
+    /** Let the waiting threads probe for deadlocks. Called ten times a second. */
+    public void checkDeadlocks() {
         this.waiting.forEach(Waiter::checkForDeadlock);
-        if (++this.runs % RUNS_PER_REPORT == 0) {
-            this.backlogs.forEach(Backlog::dropExpired);
-            reportBlocked();
-            this.failures.logDue();
-        }
+    }
+
+    /** Drop the expired calls and report the blocked ones. Called twice a second. */
+    public void checkCalls() {
+        this.backlogs.forEach(Backlog::dropExpired);
+        reportBlocked();
+        this.failures.logDue();
     }
 
     private void reportBlocked() {
-        long now = this.clock.nanos();
+        long now = Time.runningNanos();
         // Report an operation only if two checks have seen it, in case its timeout is
         // shorter than a pause counts.
         List<Watch> overdue = this.watches.stream()
@@ -196,7 +191,7 @@ public final class ExecutionMonitor implements Runnable {
 
         private final Thread thread = Thread.currentThread();
 
-        private final long since = ExecutionMonitor.this.clock.nanos();
+        private final long since = Time.runningNanos();
 
         private final long blockedAfter;
 
@@ -213,8 +208,7 @@ public final class ExecutionMonitor implements Runnable {
 
         private BlockedCode describe() {
             return new BlockedCode(this.key.value(), this.operation,
-                    Duration.ofNanos(ExecutionMonitor.this.clock.nanos() - this.since).toSeconds(),
-                    Threads.stack(this.thread));
+                    Duration.ofNanos(Time.runningNanos() - this.since).toSeconds(), Threads.stack(this.thread));
         }
 
         /**

@@ -1,18 +1,15 @@
 package io.processhub.internal.monitor;
 
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
-import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import jdk.management.VirtualThreadSchedulerMXBean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -21,16 +18,17 @@ import org.slf4j.Logger;
  * children would stall, because they run on virtual threads.
  * <p>
  * The tuner gradually raises the scheduler's parallelism until other threads run again,
- * and lowers it when the extra carriers are no longer needed. A single platform thread
- * does this for all hubs in the JVM.
+ * and lowers it when the extra carriers are no longer needed. One instance does this for
+ * all hubs in the JVM.
  */
 public final class VirtualThreadSchedulerTuner {
 
     private static final Logger log = EscapingLogger.of(VirtualThreadSchedulerTuner.class);
 
-    public static final VirtualThreadSchedulerTuner INSTANCE = new VirtualThreadSchedulerTuner();
+    private static final VirtualThreadSchedulerMXBean SCHEDULER = ManagementFactory
+        .getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
 
-    private static final Duration INTERVAL = Duration.ofMillis(100);
+    public static final VirtualThreadSchedulerTuner INSTANCE = new VirtualThreadSchedulerTuner();
 
     /**
      * The number of consecutive checks that must find a spare carrier thread before one
@@ -53,13 +51,11 @@ public final class VirtualThreadSchedulerTuner {
     /** Whether a thread of a child has started since the last check. */
     private static volatile boolean progressed;
 
-    private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
-
     /**
-     * The hubs that forbid adding carrier threads. One is enough to prevent it, because
-     * all hubs share the JVM's scheduler.
+     * Whether each running hub allows adding carrier threads. One that does not is enough
+     * to prevent it, because all hubs share the JVM's scheduler.
      */
-    private final Set<Object> vetoes = ConcurrentHashMap.newKeySet();
+    private final Map<Object, Boolean> hubs = new ConcurrentHashMap<>();
 
     /**
      * The configured maximum number of carrier threads. This class enforces it, because
@@ -67,28 +63,30 @@ public final class VirtualThreadSchedulerTuner {
      */
     private final int maxPoolSize = Integer.getInteger("jdk.virtualThreadScheduler.maxPoolSize", Integer.MAX_VALUE);
 
-    private final LogRateLimiter failures = new LogRateLimiter();
+    private final Job job = Job.onDemand(Job.TICK, "monitor the virtual threads", this::check);
 
     private volatile boolean starved;
 
-    private @Nullable Thread thread;
+    private AtomicBoolean probe = new AtomicBoolean(true);
+
+    private boolean ranBefore = true;
 
     private volatile int addedCarriers;
 
     private int idleChecks;
 
     private VirtualThreadSchedulerTuner() {
+        this.job.start(Scheduler.WATCHDOG);
     }
 
-    /**
-     * Register a task to run ten times a second, and start the monitoring thread if
-     * necessary.
-     */
-    public synchronized void add(Runnable look) {
-        this.tasks.add(look);
-        if (this.thread == null) {
-            this.thread = Threads.platform("processhub-carriers").start(this::watch);
-        }
+    /** Monitor the carrier threads until the hub is removed. */
+    public void add(Object hub, boolean addCarriers) {
+        this.hubs.put(hub, addCarriers);
+        this.job.wake();
+    }
+
+    public void remove(Object hub) {
+        this.hubs.remove(hub);
     }
 
     /**
@@ -97,19 +95,6 @@ public final class VirtualThreadSchedulerTuner {
      */
     boolean isShortOfCarriers() {
         return this.addedCarriers > 0 || this.starved;
-    }
-
-    /** Add no carrier threads until the given hub calls {@link #withdrawVeto}. */
-    public void veto(Object hub) {
-        this.vetoes.add(hub);
-    }
-
-    public void withdrawVeto(Object hub) {
-        this.vetoes.remove(hub);
-    }
-
-    public synchronized void remove(Runnable look) {
-        this.tasks.remove(look);
     }
 
     /**
@@ -123,48 +108,19 @@ public final class VirtualThreadSchedulerTuner {
         }
     }
 
-    /**
-     * Return whether the monitoring thread can exit, because no tasks remain and the
-     * original parallelism has been restored.
-     */
-    private synchronized boolean shouldExit() {
-        boolean over = this.tasks.isEmpty() && this.addedCarriers == 0;
-        if (over) {
-            this.thread = null;
+    /** Return whether a hub runs, or the original parallelism has to be restored. */
+    private boolean check() {
+        boolean ranNow = this.probe.get() || progressed;
+        progressed = false;
+        if (this.probe.get() && (this.addedCarriers > 0 || !isSchedulerIdle())) {
+            this.probe = startProbe();
         }
-        return over;
-    }
-
-    private void watch() {
-        AtomicBoolean answered = startProbe();
-        boolean ranBefore = true;
-        while (!shouldExit()) {
-            try {
-                Thread.sleep(INTERVAL);
-                boolean progressing = answered.get();
-                if (progressing) {
-                    answered = startProbe();
-                }
-                boolean ranNow = progressing || progressed;
-                progressed = false;
-                // Add carrier threads only after two consecutive checks without progress.
-                // A single one may be due to garbage collection or a busy machine. A
-                // needlessly added carrier would compete with the others for as long as
-                // there is work.
-                adapt(ranNow || ranBefore);
-                ranBefore = ranNow;
-                this.tasks.forEach(Runnable::run);
-            }
-            catch (InterruptedException ex) {
-                log.debug("Ignoring an unexpected interrupt of the carrier monitoring thread.", ex);
-            }
-            catch (RuntimeException | LinkageError ex) {
-                String suppressed = this.failures.next(ex.getClass(), System.nanoTime());
-                if (suppressed != null) {
-                    log.warn("Failed to monitor virtual threads; will retry{}.", suppressed, ex);
-                }
-            }
-        }
+        // Add carrier threads only after two consecutive checks without progress. A
+        // single one may be due to garbage collection or a busy machine. A needlessly
+        // added carrier would compete with the others for as long as there is work.
+        adapt(ranNow || this.ranBefore);
+        this.ranBefore = ranNow;
+        return !this.hubs.isEmpty() || this.addedCarriers > 0;
     }
 
     /**
@@ -181,8 +137,8 @@ public final class VirtualThreadSchedulerTuner {
         if (!progressing && this.addedCarriers > 0) {
             nudge();
         }
-        int room = (progressing || !this.vetoes.isEmpty()) ? 0
-                : Math.min(MAX_ADDED_CARRIERS - this.addedCarriers, this.maxPoolSize - scheduler().getParallelism());
+        int room = (progressing || this.hubs.containsValue(false)) ? 0
+                : Math.min(MAX_ADDED_CARRIERS - this.addedCarriers, this.maxPoolSize - SCHEDULER.getParallelism());
         if (room > 0) {
             change(Math.min(room, Math.min(this.addedCarriers + 1, MAX_ADDED_PER_STEP)));
             this.idleChecks = 0;
@@ -203,38 +159,31 @@ public final class VirtualThreadSchedulerTuner {
      * method fills a queue with no-op threads.
      */
     private static void nudge() {
-        VirtualThreadSchedulerMXBean scheduler = scheduler();
-        int carriers = scheduler.getPoolSize();
-        if (carriers < scheduler.getParallelism() && scheduler.getMountedVirtualThreadCount() >= carriers) {
-            for (int i = 0; i < MAX_NUDGES && scheduler.getPoolSize() == carriers; i++) {
+        int carriers = SCHEDULER.getPoolSize();
+        if (carriers < SCHEDULER.getParallelism() && SCHEDULER.getMountedVirtualThreadCount() >= carriers) {
+            for (int i = 0; i < MAX_NUDGES && SCHEDULER.getPoolSize() == carriers; i++) {
                 startProbe();
             }
         }
     }
 
-    private static VirtualThreadSchedulerMXBean scheduler() {
-        return ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
-    }
-
     /** Return whether no virtual thread is currently mounted. */
     static boolean isSchedulerIdle() {
-        return scheduler().getMountedVirtualThreadCount() == 0;
+        return SCHEDULER.getMountedVirtualThreadCount() == 0;
     }
 
     /** Return whether a carrier would still be free if one were removed. */
     private static boolean hasSpareCarrier() {
-        VirtualThreadSchedulerMXBean scheduler = scheduler();
-        return scheduler.getMountedVirtualThreadCount() <= scheduler.getParallelism() - 2;
+        return SCHEDULER.getMountedVirtualThreadCount() <= SCHEDULER.getParallelism() - 2;
     }
 
     /** Adjust the scheduler's parallelism. Called only by the monitoring thread. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     private void change(int by) {
-        VirtualThreadSchedulerMXBean scheduler = scheduler();
-        scheduler.setParallelism(scheduler.getParallelism() + by);
+        SCHEDULER.setParallelism(SCHEDULER.getParallelism() + by);
         this.addedCarriers += by;
         log.debug("Changed the virtual thread scheduler's parallelism to {} ({} above the original).",
-                scheduler.getParallelism(), this.addedCarriers);
+                SCHEDULER.getParallelism(), this.addedCarriers);
     }
 
 }

@@ -13,6 +13,8 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -21,7 +23,7 @@ import org.slf4j.Logger;
  * that, and reads all watched states, every few seconds and when the members change.
  * Thread-safe.
  */
-public final class WatchNotifications implements Runnable {
+public final class WatchNotifications {
 
     private static final Logger log = EscapingLogger.of(WatchNotifications.class);
 
@@ -40,7 +42,7 @@ public final class WatchNotifications implements Runnable {
 
     private volatile String self = "";
 
-    private volatile long nextRenewal = System.nanoTime();
+    private volatile long nextRenewal = Time.nanos();
 
     /**
      * Another node.
@@ -53,9 +55,15 @@ public final class WatchNotifications implements Runnable {
     private record Peer(Map<ChildKey, Long> watched, Set<ChildKey> changed, Set<ChildKey> unannounced) {
     }
 
+    private final Job job = Job.onDemand(Job.TICK, "renew the watches", this::renew).orEvery(Duration.ofNanos(RENEWAL));
+
     public WatchNotifications(Watches watches, Cluster cluster) {
         this.watches = watches;
         this.cluster = cluster;
+    }
+
+    public Job job() {
+        return this.job;
     }
 
     /**
@@ -71,10 +79,12 @@ public final class WatchNotifications implements Runnable {
     }
 
     public void renewSoon() {
-        this.nextRenewal = System.nanoTime();
+        this.nextRenewal = Time.nanos();
+        this.job.wake();
     }
 
     public void interestChanged(ChildKey key) {
+        this.job.wake();
         this.peers.forEach((node, peer) -> {
             peer.unannounced().add(key);
             this.senders.request(node);
@@ -98,7 +108,7 @@ public final class WatchNotifications implements Runnable {
             for (ChildKey key : message.watched()) {
                 // The state may have been written between the watcher's first read and
                 // now.
-                if (peer.watched().put(key, System.nanoTime() + 3 * RENEWAL) == null && peer.changed().add(key)) {
+                if (peer.watched().put(key, Time.nanos() + 3 * RENEWAL) == null && peer.changed().add(key)) {
                     this.senders.request(message.node());
                 }
             }
@@ -122,9 +132,8 @@ public final class WatchNotifications implements Runnable {
         return taken;
     }
 
-    @Override
-    public void run() {
-        long now = System.nanoTime();
+    private boolean renew() {
+        long now = Time.nanos();
         this.watches.retry();
         if (now - this.nextRenewal >= 0) {
             this.nextRenewal = now + RENEWAL;
@@ -134,6 +143,7 @@ public final class WatchNotifications implements Runnable {
                 this.watches.changed(key);
             }
         }
+        return !this.watches.keys().isEmpty();
     }
 
 }

@@ -25,7 +25,7 @@ import io.processhub.ProcessHubException;
 import io.processhub.StateWatch;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.runtime.Threads;
@@ -79,7 +79,7 @@ public final class Watches {
     private final CoalescingTasks<Watcher<?>> listeners = new CoalescingTasks<>("processhub-watch", Watcher::deliver,
             (_, failure) -> warn(failure));
 
-    private final LogRateLimiter warnings = new LogRateLimiter();
+    private final LogThrottle warnings = new LogThrottle(log);
 
     /**
      * Create an instance without watches.
@@ -213,11 +213,8 @@ public final class Watches {
     }
 
     private void warn(Throwable failure) {
-        String suppressed = this.warnings.next(failure.getClass(), System.nanoTime());
-        if (suppressed != null) {
-            log.warn("Failed to read a watched state; its watchers keep their last value{}: {}", suppressed,
-                    FailureText.withRoot(failure));
-        }
+        this.warnings.warn(failure.getClass(), "Failed to read a watched state; its watchers keep their last value: {}",
+                FailureText.withRoot(failure));
     }
 
     private record Value(String type, byte @Nullable [] state) {
@@ -293,10 +290,9 @@ public final class Watches {
             catch (Exception | Error ex) {
                 close();
                 // An IOException is how a listener learns that its client has left.
-                String suppressed = (ex instanceof IOException) ? null
-                        : Watches.this.warnings.next(Listener.class, System.nanoTime());
-                if (suppressed != null) {
-                    log.warn("A watch of child {} has ended, because its listener failed{}.", this.key, suppressed, ex);
+                if (!(ex instanceof IOException)) {
+                    Watches.this.warnings.warn("", "A watch of child {} has ended, because its listener failed.",
+                            this.key, ex);
                 }
             }
         }

@@ -18,6 +18,7 @@ import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +80,7 @@ final class Arbitration implements VoterSetManager {
     /**
      * How long to wait before the next request, or zero if the last request succeeded.
      */
-    private Duration backoff = Duration.ZERO;
+    private int failures;
 
     /** When this member sent the last request to which the arbiter responded. */
     private @Nullable Instant lastResponseAt;
@@ -386,9 +387,8 @@ final class Arbitration implements VoterSetManager {
      * doubles up to one lease duration.
      */
     private void backOff() {
-        Duration doubled = this.backoff.isZero() ? this.times.interval() : this.backoff.multipliedBy(2);
-        this.backoff = (doubled.compareTo(this.times.duration()) < 0) ? doubled : this.times.duration();
-        this.nextRequestAt = this.member.now().plus(this.backoff);
+        Backoff backoff = Backoff.doubling(this.times.interval(), this.times.duration());
+        this.nextRequestAt = this.member.now().plus(backoff.delay(++this.failures));
     }
 
     private boolean isOver(@Nullable Instant since, Duration timeout) {
@@ -438,7 +438,7 @@ final class Arbitration implements VoterSetManager {
             backOff();
         }
         else {
-            this.backoff = Duration.ZERO;
+            this.failures = 0;
         }
         if (!voted && this.voting.mayVote()) {
             this.lease.renewSoon();

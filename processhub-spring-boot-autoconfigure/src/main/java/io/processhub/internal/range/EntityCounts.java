@@ -1,5 +1,6 @@
 package io.processhub.internal.range;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,20 +17,20 @@ import io.processhub.MemberId;
 import io.processhub.internal.child.ChildThreads;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.runtime.Cluster;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges the numbers of active entities, and the subscriptions to their events, with
  * the other members. Thread-safe.
  */
-public final class EntityCounts implements Runnable {
-
-    private static final int RUNS_PER_CHECK = 5;
+public final class EntityCounts {
 
     private static final int MAX_STUCK = 100;
 
     /** How often an unchanged status is repeated, in case it was lost. */
-    private static final int RUNS_PER_REPETITION = 100;
+    private static final Duration REPETITION = Duration.ofSeconds(10);
 
     private final RangeRules rules;
 
@@ -47,7 +48,9 @@ public final class EntityCounts implements Runnable {
 
     private List<Member> members = List.of();
 
-    private long runs;
+    private long repeatAt = Time.after(REPETITION);
+
+    private final Job job = Job.every(Duration.ofMillis(500), "report the active entities", this::exchange);
 
     public EntityCounts(RangeRules rules, LocalRanges ranges, ChildThreads threads, EntityEvents events,
             Cluster cluster) {
@@ -56,6 +59,10 @@ public final class EntityCounts implements Runnable {
         this.threads = threads;
         this.events = events;
         this.cluster = cluster;
+    }
+
+    public Job job() {
+        return this.job;
     }
 
     /**
@@ -81,11 +88,14 @@ public final class EntityCounts implements Runnable {
     }
 
     void receive(EntityMessage.EntityStatus status) {
-        this.received.put(status.member(), status);
+        EntityMessage.EntityStatus before = this.received.put(status.member(), status);
+        if (before == null || before.wantsRecords() != status.wantsRecords()
+                || before.wantsMoves() != status.wantsMoves()) {
+            this.job.runWithin(Job.TICK);
+        }
     }
 
-    @Override
-    public void run() {
+    private void exchange() {
         List<Member> current = this.rules.members().get();
         boolean changed = !current.equals(this.members);
         if (changed) {
@@ -100,9 +110,7 @@ public final class EntityCounts implements Runnable {
                     .stream()
                     .map(this.threads::recordInRange)
                     .flatMap(Stream::ofNullable));
-        if (++this.runs % RUNS_PER_CHECK == 0 || changed) {
-            send(changed || this.runs % RUNS_PER_REPETITION == 0);
-        }
+        send(changed || Time.hasPassed(this.repeatAt));
     }
 
     private List<String> nodes(Predicate<EntityMessage.EntityStatus> wants) {
@@ -116,6 +124,7 @@ public final class EntityCounts implements Runnable {
         EntityMessage.EntityStatus status = status();
         if (evenIfUnchanged || !status.equals(this.sent)) {
             this.sent = status;
+            this.repeatAt = Time.after(REPETITION);
             this.members.stream()
                 .filter((member) -> !member.id().equals(this.rules.self())
                         && (this.rules.usesRanges().getAsBoolean() || this.received.containsKey(member.id())))

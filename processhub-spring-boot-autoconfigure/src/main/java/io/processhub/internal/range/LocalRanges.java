@@ -1,5 +1,6 @@
 package io.processhub.internal.range;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,11 +26,12 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.Job;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 
 /** The ranges that run on this member. Thread-safe; never blocks. */
-public final class LocalRanges implements Runnable {
+public final class LocalRanges {
 
     private final RangeInstance.Environment environment;
 
@@ -41,11 +43,17 @@ public final class LocalRanges implements Runnable {
 
     private List<RangeInstance> lost = List.of();
 
+    private final Job job = Job.onDemand(Job.TICK, "maintain the ranges", this::tick).orEvery(Duration.ofSeconds(1));
+
     /** See {@link RangeInstance.Environment} for the parameters. */
     public LocalRanges(ChildThreads threads, RangeRules rules, InstantSource clock, BooleanSupplier current,
             EntityEvents events, Reactivation reactivation, BackgroundWork background) {
         this.environment = new RangeInstance.Environment(threads, rules, clock, current, events, reactivation,
-                background);
+                background, this.job);
+    }
+
+    public Job job() {
+        return this.job;
     }
 
     /**
@@ -84,6 +92,7 @@ public final class LocalRanges implements Runnable {
         RangeInstance range = this.ranges.get(key);
         if (range != null) {
             action.accept(range);
+            this.job.wake();
         }
         return range != null;
     }
@@ -96,6 +105,7 @@ public final class LocalRanges implements Runnable {
             this.ranges.put(key, range);
             signal(new CoordinatorInput.ChildUp(key, claim.epoch(), claim.incarnation()));
             range.writeSoon();
+            this.job.wake();
             return true;
         }
         boolean declined = EntityKeys.isEntity(key)
@@ -160,6 +170,7 @@ public final class LocalRanges implements Runnable {
      */
     public void verify() {
         this.ranges.values().forEach(RangeInstance::verify);
+        this.job.wake();
     }
 
     /**
@@ -183,9 +194,8 @@ public final class LocalRanges implements Runnable {
         }
     }
 
-    /** Do the periodic work. Called by one thread. */
-    @Override
-    public void run() {
+    /** Do the periodic work, and return whether a range has more. */
+    private boolean tick() {
         RangeRules rules = this.environment.rules();
         boolean cordoned = rules.members()
             .get()
@@ -194,14 +204,16 @@ public final class LocalRanges implements Runnable {
         // Removing them one run later leaves time for the events about their moves.
         this.lost.forEach((range) -> this.ranges.remove(range.key(), range));
         this.lost = new ArrayList<>();
+        boolean busy = cordoned && !this.ranges.isEmpty();
         for (RangeInstance range : this.ranges.values()) {
             if (!range.hasEnded()) {
-                range.tick(cordoned);
+                busy |= range.tick(cordoned);
             }
             else if (!rules.holds(range.key())) {
                 this.lost.add(range);
             }
         }
+        return busy || !this.lost.isEmpty();
     }
 
 }

@@ -22,13 +22,11 @@ import org.slf4j.Logger;
  * strategy has changed. It stops the children of the other kind, a batch at a time.
  * Entities that work without being called are then activated again.
  */
-public final class RangeConversion implements Runnable {
+public final class RangeConversion {
 
     private static final Logger log = EscapingLogger.of(RangeConversion.class);
 
     private static final int BATCH = 500;
-
-    private static final int RUNS_PER_SCAN = 10;
 
     private final RangeRules rules;
 
@@ -44,10 +42,8 @@ public final class RangeConversion implements Runnable {
 
     private boolean usedRanges;
 
-    private int skippedRuns;
-
     /**
-     * Create an instance for the hub's timer.
+     * Create an instance.
      * @param informed whether this member has a quorum and knows the settings of all
      * others
      */
@@ -60,12 +56,11 @@ public final class RangeConversion implements Runnable {
         this.wake = wake;
     }
 
-    @Override
-    public void run() {
+    /** Convert the next batch, and return whether more work may remain. */
+    public boolean convert() {
         boolean usesRanges = this.rules.usesRanges().getAsBoolean();
-        if (!this.batch.isDone() || !this.informed.getAsBoolean()
-                || usesRanges == this.usedRanges && ++this.skippedRuns < RUNS_PER_SCAN) {
-            return;
+        if (!this.batch.isDone() || !this.informed.getAsBoolean()) {
+            return !this.batch.isDone() || usesRanges != this.usedRanges;
         }
         List<ChildRecord> obsolete = new ArrayList<>();
         this.rules.view().forEach((row) -> {
@@ -74,7 +69,6 @@ public final class RangeConversion implements Runnable {
             }
         });
         this.usedRanges = usesRanges;
-        this.skippedRuns = obsolete.isEmpty() ? 0 : RUNS_PER_SCAN;
         if (!obsolete.isEmpty()) {
             // An entity that is slow to end must not delay the next batch.
             this.batch = this.stops.apply(obsolete.stream().map(ChildRecord::key).toList())
@@ -82,6 +76,7 @@ public final class RangeConversion implements Runnable {
                 .copy()
                 .completeOnTimeout(null, 1, TimeUnit.SECONDS);
         }
+        return !obsolete.isEmpty();
     }
 
     private void reactivate(ChildRecord stopped) {

@@ -28,6 +28,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.restart.ExitReason;
@@ -85,7 +86,7 @@ final class RangeInstance {
      *
      */
     record Environment(ChildThreads threads, RangeRules rules, InstantSource clock, BooleanSupplier current,
-            EntityEvents events, Reactivation reactivation, BackgroundWork background) {
+            EntityEvents events, Reactivation reactivation, BackgroundWork background, Job maintenance) {
     }
 
     RangeInstance(Effect.StartChild start, @Nullable RangeInstance previous, Environment environment) {
@@ -175,6 +176,9 @@ final class RangeInstance {
             }
             this.size = this.range.keys().size();
             this.open = this.range.isOpen();
+            if (needsTicks()) {
+                this.environment.maintenance().wake();
+            }
         }
         while (this.queued.decrementAndGet() > 0);
     }
@@ -241,7 +245,13 @@ final class RangeInstance {
         post(false, () -> this.range.keys().forEach(action));
     }
 
-    void tick(boolean cordoned) {
+    private boolean needsTicks() {
+        return !this.open || this.closing.isWaiting() || this.remembered != null
+                && (this.remembered.isChanged() || this.writes.size() > 0 || remembered().size() > this.size);
+    }
+
+    /** Do the periodic work, and return whether to repeat it soon. */
+    boolean tick(boolean cordoned) {
         this.deletions.expire();
         if (this.closing.isWaiting() && !isEntitled()) {
             this.closing.flush();
@@ -262,6 +272,7 @@ final class RangeInstance {
                             .request(entity, () -> !this.ended && remembered().contains(entity))));
         }
         writeSoon();
+        return needsTicks();
     }
 
     void verify() {

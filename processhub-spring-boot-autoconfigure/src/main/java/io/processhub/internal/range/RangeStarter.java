@@ -22,7 +22,7 @@ import io.processhub.internal.registry.RegistryView;
  * for a silent member, even if the range belongs to another one. Each member starts the
  * ranges that it owns, a batch at a time.
  */
-public final class RangeStarter implements Runnable {
+public final class RangeStarter {
 
     /**
      * How many ranges of a type must have been needed. A type with fewer IDs rarely gets
@@ -31,8 +31,6 @@ public final class RangeStarter implements Runnable {
     static final int THRESHOLD = 128;
 
     private static final int BATCH = 32;
-
-    private static final int RUNS_PER_SCAN = 10;
 
     private final Map<String, List<ChildKey>> ranges = new LinkedHashMap<>();
 
@@ -44,12 +42,10 @@ public final class RangeStarter implements Runnable {
 
     private final Function<List<ChildSpec>, CompletableFuture<StartResult>> starts;
 
-    private CompletableFuture<Boolean> batch = CompletableFuture.completedFuture(false);
-
-    private int skippedRuns;
+    private CompletableFuture<Boolean> batch = CompletableFuture.completedFuture(true);
 
     /**
-     * Create an instance for the hub's timer.
+     * Create an instance.
      * @param calm whether the cluster uses ranges, has a quorum and is not changing
      * @param owned selects the ranges that belong on this member
      */
@@ -62,16 +58,22 @@ public final class RangeStarter implements Runnable {
         this.starts = starts;
     }
 
-    @Override
-    public void run() {
-        if (!this.batch.isDone() || !this.calm.getAsBoolean()
-                || !this.batch.join() && ++this.skippedRuns < RUNS_PER_SCAN) {
-            return;
+    /** Start the next batch, and return whether to continue soon. */
+    public boolean startNext() {
+        if (!this.batch.isDone()) {
+            return true;
         }
-        this.skippedRuns = 0;
+        boolean failed = !this.batch.join();
+        this.batch = CompletableFuture.completedFuture(true);
+        if (failed || !this.calm.getAsBoolean()) {
+            return false;
+        }
         List<ChildSpec> next = this.ranges.keySet().stream().flatMap(this::missing).limit(BATCH).toList();
-        this.batch = next.isEmpty() ? CompletableFuture.completedFuture(false)
-                : this.starts.apply(next).handle((result, failure) -> failure == null && result.errors().isEmpty());
+        if (!next.isEmpty()) {
+            this.batch = this.starts.apply(next)
+                .handle((result, failure) -> failure == null && result.errors().isEmpty());
+        }
+        return !next.isEmpty();
     }
 
     private Stream<ChildSpec> missing(String type) {

@@ -2,6 +2,7 @@ package io.processhub.internal.runtime;
 
 import java.util.function.BooleanSupplier;
 
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ public final class BackgroundScope implements AutoCloseable {
 
     private volatile boolean waiting;
 
-    private volatile long waitedUntil = System.nanoTime();
+    private volatile long waitedUntil = Time.nanos();
 
     private volatile boolean closed;
 
@@ -59,7 +60,7 @@ public final class BackgroundScope implements AutoCloseable {
 
     /** Record whether the thread is waiting for its type's share. */
     public void setWaiting(boolean waiting) {
-        this.waitedUntil = System.nanoTime();
+        this.waitedUntil = Time.nanos();
         this.waiting = waiting;
     }
 

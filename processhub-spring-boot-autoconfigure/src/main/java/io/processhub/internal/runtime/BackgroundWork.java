@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.processhub.internal.runtime.AdmissionPolicy.Pressure;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,14 +38,20 @@ public final class BackgroundWork {
 
     private final ConnectionPressure connections;
 
-    private long adjustedAt = System.nanoTime();
+    private long adjustedAt;
 
     private volatile boolean delayed;
 
     private volatile @Nullable RuntimeException closed;
 
+    private final Job job = Job.onDemand(Job.TICK, "admit background work", this::tick);
+
     public BackgroundWork(ConnectionPressure connections) {
         this.connections = connections;
+    }
+
+    public Job job() {
+        return this.job;
     }
 
     /**
@@ -89,36 +96,38 @@ public final class BackgroundWork {
     }
 
     private AdmissionPolicy<Task> policy(WorkKind kind) {
+        if (this.policies.isEmpty()) {
+            this.adjustedAt = Time.nanos();
+            this.job.wake();
+        }
         return this.policies.computeIfAbsent(kind, AdmissionPolicy::new);
     }
 
     private void dispatch(AdmissionPolicy<Task> policy) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         for (Task task = policy.next(now); task != null; task = policy.next(now)) {
             start(task.kind.name(), task::run);
         }
     }
 
     private void start(String name, Runnable work) {
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         Threads.virtual("processhub-" + name).start(() -> {
-            if (System.nanoTime() - begin > MAX_START_DELAY) {
+            if (Time.nanos() - begin > MAX_START_DELAY) {
                 this.delayed = true;
             }
             work.run();
         });
     }
 
-    /** Adjust the limits. Must be called about ten times a second. */
-    public synchronized void tick() {
+    /** Adjust the limits, and return whether there is work. */
+    private synchronized boolean tick() {
         this.policies.values().removeIf(AdmissionPolicy::isIdle);
-        if (this.policies.isEmpty()) {
-            this.adjustedAt = System.nanoTime();
-        }
-        else {
+        if (!this.policies.isEmpty()) {
             // This thread measures the delay even if no task starts.
             start("admission", () -> adjust(pressure()));
         }
+        return !this.policies.isEmpty();
     }
 
     /** Record that a call to a local child has arrived. */
@@ -138,7 +147,7 @@ public final class BackgroundWork {
     }
 
     private synchronized void adjust(Pressure pressure) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         this.delayed = false;
         for (AdmissionPolicy<Task> policy : this.policies.values()) {
             policy.adjust(now, now - this.adjustedAt, pressure);
@@ -187,7 +196,7 @@ public final class BackgroundWork {
         /** Report progress, and return whether the next step may run. */
         public boolean renew() {
             synchronized (BackgroundWork.this) {
-                return policy(this.kind).renew(this.group, this, System.nanoTime());
+                return policy(this.kind).renew(this.group, this, Time.nanos());
             }
         }
 

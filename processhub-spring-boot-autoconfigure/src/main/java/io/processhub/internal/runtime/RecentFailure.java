@@ -2,6 +2,7 @@ package io.processhub.internal.runtime;
 
 import java.time.Duration;
 
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +18,12 @@ public final class RecentFailure {
     private volatile long lastAt;
 
     public void record(String description) {
-        this.lastAt = System.nanoTime();
+        this.lastAt = Time.nanos();
         this.last = description;
     }
 
     public @Nullable String get() {
-        return (System.nanoTime() - this.lastAt < RECENT) ? this.last : null;
+        return (Time.nanos() - this.lastAt < RECENT) ? this.last : null;
     }
 
 }

@@ -16,6 +16,7 @@ import io.processhub.HubScheduled;
 import io.processhub.ScheduledRun;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
@@ -119,7 +120,7 @@ record Schedule(String name, String hub, Timetable timetable, HubScheduled annot
         require(initial.isEmpty(), "initialDelay does not apply to cron");
         Timetable.Cron timetable = new Timetable.Cron(CronExpression.parse(cron),
                 zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone));
-        require(!timetable.next(Instant.now()).equals(Instant.MAX), "the expression '" + cron + "' is never due");
+        require(!timetable.next(Time.now()).equals(Instant.MAX), "the expression '" + cron + "' is never due");
         return timetable;
     }
 

@@ -18,6 +18,7 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
 import io.processhub.internal.schedule.ScheduleState.Run;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -157,7 +158,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
 
     /** Return whether the method has begun. */
     private boolean execute(ChildContext<Void> child, ScheduleState started, Run run) {
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         String error = null;
         CurrentRun current = new CurrentRun(this.schedule.name(), run.scheduledTime(), child, new AtomicBoolean());
         try (ExecutionMonitor.Watch _ = this.stats.watch(run)) {
@@ -193,7 +194,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
             Thread.interrupted();
         }
         Outcome outcome = (error == null) ? Outcome.SUCCEEDED : Outcome.FAILED;
-        this.stats.record(outcome, System.nanoTime() - begin);
+        this.stats.record(outcome, Time.nanos() - begin);
         ScheduleState ended = started.end(run, outcome, error, this.schedule.timetable(), this.clock.instant());
         this.unconfirmed.set(new UnconfirmedRun(run, ended, null));
         save(child, ended);

@@ -1,7 +1,6 @@
 package io.processhub.internal.schedule;
 
 import java.lang.reflect.Proxy;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -13,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
 import io.processhub.internal.schedule.ScheduleState.Run;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.scheduling.TaskScheduler;
@@ -48,7 +48,7 @@ final class TaskSnapshot extends CompletableFuture<Object> implements ScheduledF
         ScheduledTaskRegistrar registrar = new ScheduledTaskRegistrar();
         registrar.setTaskScheduler((TaskScheduler) Proxy.newProxyInstance(TaskScheduler.class.getClassLoader(),
                 new Class<?>[] { TaskScheduler.class },
-                (_, method, _) -> method.getName().equals("getClock") ? Clock.systemUTC() : snapshot));
+                (_, method, _) -> method.getName().equals("getClock") ? Time.WALL : snapshot));
         return Objects.requireNonNull(switch (schedule.timetable()) {
             case Timetable.Cron cron -> registrar
                 .scheduleCronTask(new CronTask(snapshot, new CronTrigger(cron.expression().toString(), cron.zone())) {
@@ -90,7 +90,7 @@ final class TaskSnapshot extends CompletableFuture<Object> implements ScheduledF
 
     @Override
     public long getDelay(TimeUnit unit) {
-        return (this.next != null) ? unit.convert(Duration.between(Instant.now(), this.next)) : 0;
+        return (this.next != null) ? unit.convert(Duration.between(Time.now(), this.next)) : 0;
     }
 
     @Override

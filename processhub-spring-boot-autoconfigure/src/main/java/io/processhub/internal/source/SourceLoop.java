@@ -36,6 +36,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -177,7 +178,7 @@ final class SourceLoop {
     private void run() {
         try {
             while (true) {
-                boolean _ = this.wakeUps.tryAcquire(this.missing.nanosUntilNextPoll(System.nanoTime()),
+                boolean _ = this.wakeUps.tryAcquire(this.missing.nanosUntilNextPoll(Time.nanos()),
                         TimeUnit.NANOSECONDS);
                 this.wakeUps.drainPermits();
                 Map<Long, ChildSources.PollListener> waiting = Map.copyOf(this.requests);
@@ -199,7 +200,7 @@ final class SourceLoop {
     }
 
     private void respond(Map<Long, ChildSources.PollListener> waiting, Outcome outcome) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         this.changedAt.values().removeIf((at) -> now - at > RECENT.toNanos());
         this.requests.keySet().removeAll(waiting.keySet());
         if (outcome.finished() && !waiting.isEmpty()) {
@@ -231,7 +232,7 @@ final class SourceLoop {
     private Outcome pollOnce() throws InterruptedException {
         Map<ChildKey, ChildRecord> before = new HashMap<>();
         this.hub.registry().withMetadata(ChildSource.METADATA, this.name).forEach((row) -> before.put(row.key(), row));
-        long begun = System.nanoTime();
+        long begun = Time.nanos();
         SourceSnapshot answer;
         try {
             answer = readSource();
@@ -246,7 +247,7 @@ final class SourceLoop {
             reportProblem(before.size(), before.size(), "the poll failed: " + ex, ex);
             return new Outcome(true, ex.toString());
         }
-        Duration taken = Duration.ofNanos(System.nanoTime() - begun);
+        Duration taken = Time.since(begun);
         return isDue() ? apply(before, answer, taken) : Outcome.UNFINISHED;
     }
 
@@ -256,7 +257,7 @@ final class SourceLoop {
      */
     private SourceSnapshot readSource() throws Exception {
         FutureTask<SourceSnapshot> poll = new FutureTask<>(() -> SourceSnapshot.of(this.name, this.source, this.types));
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         Thread reader = Threads.virtual("processhub-source-" + this.name + "-poll").start(poll);
         Duration timeout = this.settings.timeout().multipliedBy(this.timeoutFactor);
         try {
@@ -268,12 +269,12 @@ final class SourceLoop {
                         this.name, blockedAfter().toSeconds(), timeout.toSeconds(),
                         withStackOf(reader, new Throwable("Stack of thread " + reader.getName())));
             }
-            if (!reader.join(timeout.minusNanos(System.nanoTime() - begin))) {
+            if (!reader.join(timeout.minusNanos(Time.nanos() - begin))) {
                 this.timeoutFactor = Math.min(2 * this.timeoutFactor, MAX_TIMEOUT_FACTOR);
                 throw withStackOf(reader, new TimeoutException(
                         "The source did not return within " + timeout.toMillis() + " ms (processhub.sources.timeout)"));
             }
-            if (System.nanoTime() - begin < this.settings.timeout().toNanos()) {
+            if (Time.nanos() - begin < this.settings.timeout().toNanos()) {
                 this.timeoutFactor = 1;
             }
             return poll.get();
@@ -334,7 +335,7 @@ final class SourceLoop {
                     answer.specs().size(), started, changed, stopped);
         }
         report(errors);
-        Long now = System.nanoTime();
+        Long now = Time.nanos();
         gone.forEach((key) -> this.changedAt.putLast(key, now));
         difference.changed().forEach((spec) -> this.changedAt.putLast(spec.key(), now));
         missing.forEach((spec) -> this.changedAt.putLast(spec.key(), now));
@@ -364,7 +365,7 @@ final class SourceLoop {
     private List<ChildKey> stoppable(List<ChildKey> gone, int all, Duration taken) {
         List<ChildKey> candidates = this.permission.stops() ? gone : List.of();
         boolean late = taken.compareTo(this.settings.interval()) > 0;
-        List<ChildKey> stoppable = this.missing.stoppable(candidates, all, late, System.nanoTime());
+        List<ChildKey> stoppable = this.missing.stoppable(candidates, all, late, Time.nanos());
         if (stoppable.size() == candidates.size()) {
             resolved();
         }

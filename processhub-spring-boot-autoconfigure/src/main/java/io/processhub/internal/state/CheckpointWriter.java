@@ -15,7 +15,6 @@ import java.util.function.LongConsumer;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogText;
-import io.processhub.internal.runtime.RunningTime;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.Lineage;
@@ -23,6 +22,7 @@ import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StateStore;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -335,20 +335,19 @@ public final class CheckpointWriter {
 
     /** Wait until a condition holds or the writer is idle. An interrupt stays pending. */
     private void await(BooleanSupplier done, Duration timeout, boolean interruptible) {
-        long end = System.nanoTime() + timeout.toNanos();
+        // A pause of this JVM does not count against the store.
+        long end = Time.runningNanos() + timeout.toNanos();
         boolean interrupted = false;
         this.permit.beginUrgent();
         CompletableFuture<?> next;
-        while (!(interrupted && interruptible) && System.nanoTime() - end < 0 && (next = nextProgress(done)) != null) {
-            long before = System.nanoTime();
+        while (!(interrupted && interruptible) && Time.runningNanos() - end < 0
+                && (next = nextProgress(done)) != null) {
             try {
-                awaitProgress(next, end - before, timeout);
+                awaitProgress(next, end - Time.runningNanos(), timeout);
             }
             catch (InterruptedException ex) {
                 interrupted = true;
             }
-            // A pause of this JVM does not count against the store.
-            end += Math.max(0, System.nanoTime() - before - 2 * RunningTime.STEP);
         }
         this.permit.endUrgent();
         if (interrupted) {
@@ -370,7 +369,7 @@ public final class CheckpointWriter {
     private static void awaitProgress(CompletableFuture<?> next, long nanosLeft, Duration timeout)
             throws InterruptedException {
         if (nanosLeft < SharedWakeUp.DELAY_NANOS || timeout.toNanos() - nanosLeft > SharedWakeUp.DELAY_NANOS) {
-            awaitResponse(next, Duration.ofNanos(Math.min(nanosLeft, RunningTime.STEP)));
+            awaitResponse(next, Duration.ofNanos(Math.min(nanosLeft, Time.READ_INTERVAL.toNanos())));
             return;
         }
         WAKE_UP.add(next);
@@ -626,7 +625,7 @@ public final class CheckpointWriter {
         return this.newest == null && !this.writing && this.failures == 0;
     }
 
-    /** Record the {@link System#nanoTime()} at which the incarnation ended. */
+    /** Record the {@link Time#nanos()} at which the incarnation ended. */
     synchronized void left(long nanos) {
         this.leftAt = nanos;
     }

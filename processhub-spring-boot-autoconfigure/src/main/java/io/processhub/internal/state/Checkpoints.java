@@ -13,10 +13,12 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateStore;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -44,8 +46,6 @@ public final class Checkpoints {
 
     private final MemoryBudget memory;
 
-    private final LogRateLimiter loadWarnings = new LogRateLimiter();
-
     private final LastErrors lastErrors = new LastErrors();
 
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_WRITES, true);
@@ -64,7 +64,7 @@ public final class Checkpoints {
 
     private final LongAdder conflicts = new LongAdder();
 
-    private final LogRateLimiter lossWarnings = new LogRateLimiter();
+    private final LogThrottle throttle = new LogThrottle(log);
 
     private final Consumer<StateLostEvent> losses;
 
@@ -83,14 +83,6 @@ public final class Checkpoints {
         this.memory = new MemoryBudget(settings.entities().maxMemory());
         this.settings = settings;
         this.bytes = new StateCodec(settings.serializer(), settings.maxStateSize());
-    }
-
-    /**
-     * Return the limiter for the warnings about failed loads, which affect many children
-     * at once.
-     */
-    public LogRateLimiter loadWarnings() {
-        return this.loadWarnings;
     }
 
     public StateSettings settings() {
@@ -137,7 +129,7 @@ public final class Checkpoints {
      * writer is reused if the child restarts under the same claim.
      */
     public void retain(CheckpointWriter lane) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         this.retained.values().removeIf((other) -> now - other.leftAt() > RETENTION.toNanos());
         if (!lane.isClean()) {
             lane.left(now);
@@ -163,22 +155,16 @@ public final class Checkpoints {
         boolean conflict = cause == StateLostEvent.Cause.CONFLICT;
         (conflict ? this.conflicts : this.missing).increment();
         String subject = (key != null) ? "child " + key : "some passivated entities";
-        String suppressed = this.lossWarnings.next(cause + " " + (key != null), System.nanoTime());
-        if (suppressed == null) {
+        String format = conflict
+                ? "The state of {} differed between the sides of a network partition, or between two starts"
+                        + " of that ID. One state was kept, and changes to the other may be lost. A durable child with a State"
+                        + " cannot have such a conflict."
+                : "Any saved state of {} is lost, because all members that held it are down or unreachable."
+                        + " Calls that need it find an empty state. It is restored if one of them was only disconnected. To keep more copies,"
+                        + " raise processhub.cluster.backups, spread the members over zones, or "
+                        + ((store().durable() != null) ? "make the type durable." : "set processhub.durability.store.");
+        if (!this.throttle.warn(key != null, format, subject)) {
             log.info("Lost state of {}: {}", subject, cause);
-        }
-        else if (conflict) {
-            log.warn("The state of {} differed between the sides of a network partition, or between two starts"
-                    + " of that ID{}. One state was kept, and"
-                    + " changes to the other may be lost. A durable child with a State"
-                    + " cannot have such a conflict.", subject, suppressed);
-        }
-        else {
-            log.warn("Any saved state of {} is lost, because all members that held it are down or unreachable{}."
-                    + " Calls that need it find an empty state. It is restored if one of them was only disconnected. To keep more copies,"
-                    + " raise processhub.cluster.backups, spread the members over zones, or "
-                    + ((store().durable() != null) ? "make the type durable." : "set processhub.durability.store."),
-                    subject, suppressed);
         }
         this.losses.accept(new StateLostEvent(key, cause));
     }
@@ -195,12 +181,15 @@ public final class Checkpoints {
      * Log that a newer epoch owns a child's state. A merge fences many children at once.
      */
     public void fenced(StateClaim claim, long by) {
-        String suppressed = this.lossWarnings.next("fenced", System.nanoTime());
-        if (suppressed != null) {
-            log.warn(
-                    "Child {} was fenced: the store no longer has its state as this instance knows it (stored epoch {}, local epoch {}). Stopping the local instance{}.",
-                    claim.key(), by, claim.epoch(), suppressed);
-        }
+        this.throttle.warn("fenced",
+                "Child {} was fenced: the store no longer has its state as this instance knows it (stored epoch {}, local epoch {}). Stopping the local instance.",
+                claim.key(), by, claim.epoch());
+    }
+
+    /** Log that a child cannot load its state, which affects many children at once. */
+    void waitsForLoad(ChildKey key, String type, Throwable failure) {
+        this.throttle.warn(type, "Child {} is waiting for its state, which could not be loaded; will retry: {}", key,
+                FailureText.withRoot(failure));
     }
 
     /** Log a warning about a child, unless it has been logged for the same subject. */

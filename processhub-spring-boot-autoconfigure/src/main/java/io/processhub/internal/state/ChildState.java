@@ -12,7 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.store.ConditionalEntityStore;
@@ -38,7 +38,7 @@ public final class ChildState {
     private static final Logger log = EscapingLogger.of(ChildState.class);
 
     /** A database outage fails the writes of many children at once. */
-    private static final LogRateLimiter unconfirmed = new LogRateLimiter();
+    private static final LogThrottle unconfirmed = new LogThrottle(log);
 
     private final StateClaim claim;
 
@@ -395,11 +395,9 @@ public final class ChildState {
         this.owner.fence();
         if (markAbandoned() && !this.superseded) {
             // The details after a colon may name the child.
-            String suppressed = unconfirmed.next(problem.split(":", 2)[0], System.nanoTime());
-            if (suppressed != null) {
-                log.warn("A write of child {} was not confirmed, so the child restarts from its stored state{}: {}",
-                        key(), suppressed, problem);
-            }
+            unconfirmed.warn(problem.split(":", 2)[0],
+                    "A write of child {} was not confirmed, so the child restarts from its stored state: {}", key(),
+                    problem);
             this.restart.accept(this.claim.epoch());
         }
     }

@@ -3,6 +3,8 @@ package io.processhub.internal.state;
 import java.time.Duration;
 import java.time.InstantSource;
 
+import io.processhub.internal.time.Time;
+
 /**
  * Settings for entities, alarms and confirmed writes.
  *
@@ -17,8 +19,8 @@ import java.time.InstantSource;
 public record EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout, int maxConcurrentAlarms,
         long maxMemory, Duration takeoverGrace) {
 
-    public static final EntitySettings DEFAULT = new EntitySettings(InstantSource.system(), 10_000,
-            Duration.ofSeconds(5), 8, Runtime.getRuntime().maxMemory() / 2, Duration.ZERO);
+    public static final EntitySettings DEFAULT = new EntitySettings(Time.WALL, 10_000, Duration.ofSeconds(5), 8,
+            Runtime.getRuntime().maxMemory() / 2, Duration.ZERO);
 
     public EntitySettings {
         if (maxActive < 1) {
@@ -39,14 +41,6 @@ public record EntitySettings(InstantSource clock, int maxActive, Duration saveTi
 
     public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
         this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms(), DEFAULT.maxMemory(), Duration.ZERO);
-    }
-
-    /**
-     * Return the delay after consecutive failures of an alarm: one second, doubling up to
-     * a minute.
-     */
-    public static Duration alarmRetryDelay(int failures) {
-        return Duration.ofSeconds(Math.min(60, 1L << Math.min(failures - 1, 6)));
     }
 
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
+import io.processhub.internal.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,8 +63,7 @@ public record ReceiverSettings(String name, List<String> types, int maxConcurren
          * Return the delay after the given number of failures, which doubles each time.
          */
         public Duration delay(int failures) {
-            return Duration.ofMillis((long) Math.min((double) this.maxBackoff.toMillis(),
-                    Math.scalb((double) this.initialBackoff.toMillis(), failures - 1)));
+            return Backoff.doubling(this.initialBackoff, this.maxBackoff).delay(failures);
         }
 
     }

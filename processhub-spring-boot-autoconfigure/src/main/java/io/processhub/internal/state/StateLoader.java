@@ -8,21 +8,17 @@ import java.util.function.LongConsumer;
 
 import io.processhub.ChildStateException;
 import io.processhub.StateLostEvent;
-import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Loads the state of one instance of a child under one claim. Thread-safe. */
 public final class StateLoader {
-
-    private static final Logger log = EscapingLogger.of(StateLoader.class);
 
     private final StateClaim claim;
 
@@ -96,7 +92,7 @@ public final class StateLoader {
     }
 
     private HubStores.Opened awaitOpened() throws InterruptedException {
-        long end = System.nanoTime() + this.checkpoints.entities().saveTimeout().toNanos();
+        long end = Time.after(this.checkpoints.entities().saveTimeout());
         for (int attempt = 1;; attempt++) {
             try {
                 CompletionStage<HubStores.Opened> opening = Objects.requireNonNullElseGet(this.prefetched, this::open);
@@ -107,14 +103,11 @@ public final class StateLoader {
                 // An entity gives up, because its callers are waiting. The next call
                 // starts a new attempt.
                 boolean entity = ChildTraits.of(this.claim.key()).startsOnDemand();
-                if (entity && System.nanoTime() - end >= 0) {
+                if (entity && Time.hasPassed(end)) {
                     throw new ChildStateException(this.claim.key(), "could not be loaded", ex.getCause());
                 }
-                String suppressed = (!entity && attempt == 2)
-                        ? this.checkpoints.loadWarnings().next(this.request.type(), System.nanoTime()) : null;
-                if (suppressed != null) {
-                    log.warn("Child {} is waiting for its state, which could not be loaded; will retry{}: {}",
-                            this.claim.key(), suppressed, FailureText.withRoot(ex));
+                if (!entity && attempt == 2) {
+                    this.checkpoints.waitsForLoad(this.claim.key(), this.request.type(), ex);
                 }
             }
             Thread.sleep(CheckpointWriter.retryDelay(attempt));

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.EntityStore;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,7 @@ final class DurableAlarmIndex implements AlarmIndex {
 
     private final EntityStore store;
 
-    private long nextFullScan = System.nanoTime();
+    private long nextFullScan = Time.nanos();
 
     private Instant start = Instant.EPOCH;
 
@@ -64,12 +65,12 @@ final class DurableAlarmIndex implements AlarmIndex {
      * it fires.
      */
     private List<DueAlarm> firstPage(ConditionalEntityStore ordered, Instant now) {
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         boolean full = begin - this.nextFullScan >= 0 || now.isBefore(this.start);
         List<DueAlarm> page = ordered.findOldestDue(now,
                 full ? null : new DueAlarm(this.start.minusMillis(1), ChildKey.of("@")), PAGE);
         if (full) {
-            this.nextFullScan = begin + Math.min((System.nanoTime() - begin) * FULL_SCAN_FACTOR, MAX_SCAN_INTERVAL);
+            this.nextFullScan = begin + Math.min((Time.nanos() - begin) * FULL_SCAN_FACTOR, MAX_SCAN_INTERVAL);
         }
         this.start = page.isEmpty() ? now : page.getFirst().time();
         return page;

@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.EntityStore.Entry;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +89,7 @@ public final class RollbackDetector {
 
     void confirmed(ChildKey row, StoredState state, boolean written) {
         Sample sample = new Sample(row, state.epoch(), state.version(), hash(state), written,
-                System.nanoTime() / SAMPLE_INTERVAL);
+                Time.nanos() / SAMPLE_INTERVAL);
         synchronized (this) {
             Deque<Sample> samples = written ? this.writes : this.loads;
             if (samples.size() >= MAX_SAMPLES

@@ -56,7 +56,6 @@ import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.runtime.MonotonicClock;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.EntitySettings;
@@ -67,6 +66,8 @@ import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.time.MonotonicClock;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.MessageOutbox;
 import io.processhub.internal.type.ArgsJson;
 import io.processhub.internal.type.ChildClient;
@@ -235,7 +236,7 @@ public final class StandaloneChildRunner {
      */
     public StandaloneChildRunner(ChildSpec spec, ChildProcess<?> child, Class<?> type, Role role,
             @Nullable Object state, List<JacksonModule> modules) {
-        this(spec, Bean.of(child, type), role, state, modules, InstantSource.system());
+        this(spec, Bean.of(child, type), role, state, modules, Time.WALL);
     }
 
     /**
@@ -562,7 +563,7 @@ public final class StandaloneChildRunner {
             Duration timeout, @Nullable String idempotencyKey) {
         OutgoingCall call = new OutgoingCall(this.key, method.id(),
                 new IncomingArguments.Serialized(this.json.writeAll(args, method.parameters()), this.json),
-                method.reply(), System.nanoTime() + timeout.toNanos(), Runnable::run, (idempotencyKey != null)
+                method.reply(), Time.after(timeout), Runnable::run, (idempotencyKey != null)
                         ? IdempotencyKey.of(method.id(), idempotencyKey, "").addTo(Map.of()) : Map.of());
         call.expect(method.exceptions());
         deliver(List.of(call.toLocal(MEMBER, this.calls.incrementAndGet(), 0, new OneReply(call))));

@@ -19,13 +19,13 @@ import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.internal.entity.AlarmTimer;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.message.MessageEncoder;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.TextDigest;
-import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StoredMessage;
@@ -148,7 +148,7 @@ public final class StandaloneMessages implements MessageOutbox {
         }
         else {
             this.retries.put(message.id(),
-                    new Retry(failures, this.clock.millis() + EntitySettings.alarmRetryDelay(failures).toMillis()));
+                    new Retry(failures, this.clock.millis() + AlarmTimer.RETRIES.delay(failures).toMillis()));
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.transaction.TransactionExecution;
@@ -96,8 +97,8 @@ public final class ThreadTransactions {
     static Duration limit(Duration timeout) {
         for (Object resource : Objects.requireNonNullElse(resources(), List.of())) {
             if (resource instanceof ResourceHolderSupport holder && holder.getDeadline() != null) {
-                return Duration.ofMillis(
-                        Math.clamp(holder.getDeadline().getTime() - System.currentTimeMillis(), 0, timeout.toMillis()));
+                return Duration
+                    .ofMillis(Math.clamp(holder.getDeadline().getTime() - Time.WALL.millis(), 0, timeout.toMillis()));
             }
         }
         return timeout;

@@ -21,6 +21,7 @@ import javax.sql.DataSource;
 import io.processhub.internal.runtime.BackgroundScope;
 import io.processhub.internal.runtime.ConnectionPressure;
 import io.processhub.internal.runtime.ConnectionReserve;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -112,7 +113,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
 
         private final Set<Thread> interrupted = new HashSet<>();
 
-        private long lastBegin = System.nanoTime();
+        private long lastBegin = Time.nanos();
 
         private boolean checking;
 
@@ -148,19 +149,19 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         }
 
         private synchronized void beginWait() {
-            this.waiting.put(Thread.currentThread(), new Wait(System.nanoTime(), BackgroundScope.current()));
+            this.waiting.put(Thread.currentThread(), new Wait(Time.nanos(), BackgroundScope.current()));
             if (!this.checking) {
                 check();
             }
         }
 
         private synchronized boolean isSlow() {
-            long now = System.nanoTime();
+            long now = Time.nanos();
             return this.waiting.values().stream().anyMatch((wait) -> wait.duration(now) > SLOW_BEGIN);
         }
 
         private synchronized void check() {
-            long now = System.nanoTime();
+            long now = Time.nanos();
             this.waiting.forEach((thread, wait) -> {
                 long waited = wait.duration(now);
                 if (Math
@@ -183,7 +184,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         /** End the current thread's wait, and return whether it was interrupted. */
         private synchronized boolean endWait(boolean begun) {
             this.waiting.remove(Thread.currentThread());
-            this.lastBegin = begun ? System.nanoTime() : this.lastBegin;
+            this.lastBegin = begun ? Time.nanos() : this.lastBegin;
             return this.interrupted.remove(Thread.currentThread());
         }
 

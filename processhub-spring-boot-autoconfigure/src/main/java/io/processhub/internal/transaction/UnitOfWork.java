@@ -20,6 +20,7 @@ import io.processhub.internal.state.Changes;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.CallTransaction.Committed;
 import io.processhub.internal.transaction.CallTransaction.Trigger;
 import io.processhub.runtime.NotStoredException;
@@ -140,7 +141,7 @@ public class UnitOfWork {
      */
     public static void committedOnThisThread() {
         if (CURRENT.get() == null) {
-            LAST_COMMIT.set(System.nanoTime());
+            LAST_COMMIT.set(Time.nanos());
         }
     }
 
@@ -290,7 +291,7 @@ public class UnitOfWork {
 
     /** Prepare for a method whose work may continue on other threads. */
     public final void mayContinueElsewhere() {
-        this.asyncSince = System.nanoTime();
+        this.asyncSince = Time.nanos();
         if (this.child instanceof TransactionalState state) {
             state.reads().open(this, null);
         }

@@ -6,7 +6,7 @@ import io.processhub.Json;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import tools.jackson.core.JacksonException;
@@ -23,7 +23,7 @@ public record ArgsJson(ValueJson json) {
 
     private static final Logger log = EscapingLogger.of(ArgsJson.class);
 
-    private static final LogRateLimiter warnings = new LogRateLimiter();
+    private static final LogThrottle warnings = new LogThrottle(log);
 
     /**
      * Serialize arguments and verify that they can be read back. Unknown properties are
@@ -104,10 +104,8 @@ public record ArgsJson(ValueJson json) {
         }
         catch (JacksonException ex) {
             Object args = this.json.readLeniently(json, type);
-            String suppressed = warnings.next(type.getTypeName(), System.nanoTime());
-            if (suppressed != null) {
-                log.warn("A child ignores one of its stored arguments{}: {}", suppressed, ex.getOriginalMessage());
-            }
+            warnings.warn(type.getTypeName(), "A child ignores one of its stored arguments: {}",
+                    ex.getOriginalMessage());
             return args;
         }
     }

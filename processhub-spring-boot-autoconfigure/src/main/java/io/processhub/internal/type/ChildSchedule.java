@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 
 import org.springframework.scheduling.Trigger;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
@@ -58,14 +59,14 @@ final class ChildSchedule {
         SimpleTriggerContext history = new SimpleTriggerContext();
         try {
             for (Instant due = trigger.nextExecution(history); due != null; due = trigger.nextExecution(history)) {
-                Thread.sleep(Duration.between(Instant.now(), due));
-                Instant started = Instant.now();
+                Thread.sleep(Duration.between(Time.now(), due));
+                Instant started = Time.now();
                 while (!this.inbox.submitRetried(operation, (_) -> task.getRunnable().run()).get()) {
                     awaitRetry();
                     // Do not catch up on executions that were missed in the meantime.
-                    due = Instant.now();
+                    due = Time.now();
                 }
-                history.update(due, started, Instant.now());
+                history.update(due, started, Time.now());
             }
         }
         catch (InterruptedException | ExecutionException ex) {
@@ -86,7 +87,7 @@ final class ChildSchedule {
             return trigger;
         }
         if (task instanceof DelayedTask once) {
-            return (history) -> (history.lastCompletion() == null) ? Instant.now().plus(once.getInitialDelayDuration())
+            return (history) -> (history.lastCompletion() == null) ? Time.now().plus(once.getInitialDelayDuration())
                     : null;
         }
         return ((TriggerTask) task).getTrigger();

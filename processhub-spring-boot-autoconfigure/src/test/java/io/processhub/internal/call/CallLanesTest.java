@@ -31,6 +31,7 @@ import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -68,13 +69,13 @@ class CallLanesTest {
 
     private final CallLanes lanes = new CallLanes(
             new CallRoutes(SELF, this.view::get, () -> this.members, () -> this.quorum, (key) -> this.registry.remove(),
-                    (key) -> new CompletableFuture<>(), (_) -> null, (_) -> this.rejoining),
+                    (key) -> new CompletableFuture<>(), (_) -> null, () -> this.rejoining),
             this.sent::add, 0, Long.MAX_VALUE);
 
     private CompletableFuture<@Nullable Object> call(String text, Duration timeout) {
         OutgoingCall call = new OutgoingCall(KEY, ChildMethods.RECEIVE,
                 IncomingArguments.of(new Object[] { text }, new Type[] { Object.class }, ValueJson.PLAIN, false),
-                String.class, System.nanoTime() + timeout.toNanos(), Thread::startVirtualThread, Map.of());
+                String.class, Time.nanos() + timeout.toNanos(), Thread::startVirtualThread, Map.of());
         this.lanes.add(call);
         return call.future();
     }
@@ -264,7 +265,7 @@ class CallLanesTest {
                 new ChildCallException(KEY, Reason.NOT_SUPPORTED, "older version", null))) {
             Queue<RuntimeException> failures = new ArrayDeque<>(
                     List.of(new ChildCallException(KEY, Reason.MEMBER_GONE, "down", null), rejection));
-            CallRetries retries = new CallRetries(System.nanoTime() + TimeUnit.MINUTES.toNanos(1),
+            CallRetries retries = new CallRetries(Time.nanos() + TimeUnit.MINUTES.toNanos(1),
                     (_) -> CompletableFuture.failedFuture(failures.remove()));
             assertThat(failure(retries.start(IdempotencyKey.of("pay", "key", "user")))).isIn(Reason.TIMED_OUT,
                     Reason.MEMBER_GONE);
@@ -328,11 +329,11 @@ class CallLanesTest {
         Queue<Claim> holders = new ArrayDeque<>(List.of(claim(new MemberId("down"), 1), claim(B, 2)));
         CallLanes entityLanes = new CallLanes(
                 new CallRoutes(SELF, this.view::get, () -> this.members, () -> true, (key) -> this.registry.remove(),
-                        (key) -> CompletableFuture.completedFuture(holders.poll()), (_) -> null, (_) -> this.rejoining),
+                        (key) -> CompletableFuture.completedFuture(holders.poll()), (_) -> null, () -> this.rejoining),
                 this.sent::add, 0, Long.MAX_VALUE);
         entityLanes.add(new OutgoingCall(EntityKeys.of("wallet", "42"), ChildMethods.RECEIVE,
                 IncomingArguments.of(new Object[] { "1" }, new Type[] { Object.class }, ValueJson.PLAIN, false),
-                String.class, System.nanoTime() + TimeUnit.MINUTES.toNanos(1), Thread::startVirtualThread, Map.of()));
+                String.class, Time.nanos() + TimeUnit.MINUTES.toNanos(1), Thread::startVirtualThread, Map.of()));
         await().until(() -> {
             entityLanes.sweep();
             return !this.sent.isEmpty();

@@ -11,6 +11,7 @@ import io.processhub.MemberId;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.OutgoingCall;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ class ReplicaCallsTest {
 
     private final ReplicaCalls calls = new ReplicaCalls(
             new CallRoutes(SELF, (_) -> null, List::of, () -> true, (_) -> new CompletableFuture<>(),
-                    (_) -> new CompletableFuture<>(), (_) -> null, (_) -> this.rejoining),
+                    (_) -> new CompletableFuture<>(), (_) -> null, () -> this.rejoining),
             (batch) -> this.sent.addAll(batch.calls().values()), 0);
 
     @Test
@@ -54,8 +55,8 @@ class ReplicaCallsTest {
 
     private OutgoingCall call(Duration timeout) {
         OutgoingCall call = new OutgoingCall(ChildKey.of("k"), ChildMethods.RECEIVE,
-                new IncomingArguments.Serialized("[]", ValueJson.PLAIN), String.class,
-                System.nanoTime() + timeout.toNanos(), Runnable::run, Map.of());
+                new IncomingArguments.Serialized("[]", ValueJson.PLAIN), String.class, Time.nanos() + timeout.toNanos(),
+                Runnable::run, Map.of());
         this.calls.add(SELF, call);
         return call;
     }

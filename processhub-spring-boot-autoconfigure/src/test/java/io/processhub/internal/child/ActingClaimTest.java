@@ -20,11 +20,12 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.runtime.MonotonicClock;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.time.MonotonicClock;
 import io.processhub.redundancy.Replication;
 import io.processhub.redundancy.Replication.Factor;
 import io.processhub.redundancy.Replication.Model;
@@ -67,7 +68,7 @@ class ActingClaimTest {
             new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT), (_) -> {
             });
 
-    private final ChildThreads supervisor = new ChildThreads(this.host, (_) -> true);
+    private final ChildThreads supervisor = new ChildThreads(this.host, new Scheduler("test"), (_) -> true);
 
     private Tally newTally() {
         Tally tally = new Tally(this.workers, new Tally.Behavior());

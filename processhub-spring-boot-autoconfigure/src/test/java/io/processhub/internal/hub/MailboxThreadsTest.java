@@ -21,6 +21,7 @@ import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.state.TestStates;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,7 @@ class MailboxThreadsTest {
     private IncomingCall call(long number) {
         return new IncomingCall(CALLER, KEY, number, 1, ChildMethods.RECEIVE,
                 IncomingArguments.of(new Object[] { "hello" }, new Type[] { Object.class }, ValueJson.PLAIN, true),
-                System.nanoTime() + 60_000_000_000L, this.replies, Map.of());
+                Time.nanos() + 60_000_000_000L, this.replies, Map.of());
     }
 
     @Test

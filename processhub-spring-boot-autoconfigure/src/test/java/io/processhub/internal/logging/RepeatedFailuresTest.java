@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -15,9 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 class RepeatedFailuresTest {
 
-    private long now;
-
-    private final RepeatedFailures failures = new RepeatedFailures(() -> this.now);
+    private final RepeatedFailures failures = new RepeatedFailures();
 
     @Test
     void countIsLoggedAfterTheLastFailureAndALaterOneIsNewAgain(CapturedOutput output) {
@@ -39,7 +38,7 @@ class RepeatedFailuresTest {
     }
 
     private void elapse(int seconds) {
-        this.now += Duration.ofSeconds(seconds).toNanos();
+        Time.advance(Duration.ofSeconds(seconds));
         this.failures.logDue();
     }
 

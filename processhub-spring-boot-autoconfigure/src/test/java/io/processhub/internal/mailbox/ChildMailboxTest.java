@@ -26,6 +26,7 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.state.TestStates;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -117,7 +118,7 @@ class ChildMailboxTest {
             calls.add(new IncomingCall(
                     CALLER, KEY, batch * 10 + i, round, ChildMethods.RECEIVE, IncomingArguments
                         .of(new Object[] { messages[i] }, new Type[] { Object.class }, ValueJson.PLAIN, true),
-                    System.nanoTime() + 60_000_000_000L, this.replies, Map.of()));
+                    Time.nanos() + 60_000_000_000L, this.replies, Map.of()));
         }
         this.incomingCalls.receive(CALLER, KEY, batch, round, calls, this.replies);
     }
@@ -227,7 +228,7 @@ class ChildMailboxTest {
                 List.of(new IncomingCall(
                         CALLER, KEY, 1, 1, ChildMethods.RECEIVE, IncomingArguments.of(new Object[] { "late" },
                                 new Type[] { Object.class }, ValueJson.PLAIN, true),
-                        System.nanoTime() - 1, this.replies, Map.of())),
+                        Time.nanos() - 1, this.replies, Map.of())),
                 this.replies);
         mailbox.open(this.bean, ChildMethods.of(ResolvableType.forInstance(this.bean)));
         call(2, 1, "b");

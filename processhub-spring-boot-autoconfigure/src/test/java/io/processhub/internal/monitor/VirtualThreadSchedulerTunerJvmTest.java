@@ -2,11 +2,14 @@ package io.processhub.internal.monitor;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.support.TestCluster;
 import io.processhub.support.TestJvm;
 import jdk.management.VirtualThreadSchedulerMXBean;
@@ -68,7 +71,9 @@ class VirtualThreadSchedulerTunerJvmTest {
                 }
             });
             paused.await();
-            VirtualThreadSchedulerTuner.INSTANCE.add(() -> carriers
+            VirtualThreadSchedulerTuner.INSTANCE.add("hub", true);
+            // The first check starts the probe that the second one misses.
+            Scheduler.WATCHDOG.after(Duration.ofMillis(250), () -> carriers
                 .complete(ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class).getParallelism()));
             System.out.println("carriers after one check: " + carriers.join());
         }
@@ -91,7 +96,7 @@ class VirtualThreadSchedulerTunerJvmTest {
                             }
                         });
                     }
-                    VirtualThreadSchedulerTuner.INSTANCE.add(checks::countDown);
+                    Job.every(Job.TICK, "count", checks::countDown).start(Scheduler.WATCHDOG);
                     checks.await();
                     System.out.println("parallelism: "
                             + ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class).getParallelism()
@@ -119,8 +124,7 @@ class VirtualThreadSchedulerTunerJvmTest {
             for (int i = 0; i < WAITING; i++) {
                 Thread.ofPlatform().start(() -> Thread.startVirtualThread(waiting::countDown)).join();
             }
-            VirtualThreadSchedulerTuner.INSTANCE.add(() -> {
-            });
+            VirtualThreadSchedulerTuner.INSTANCE.add("hub", true);
             System.out.println("all resumed: " + waiting.await(20, TimeUnit.SECONDS));
         }
 

@@ -14,6 +14,7 @@ import io.processhub.ScheduledRun;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
 import io.processhub.internal.schedule.ScheduleState.Run;
+import io.processhub.internal.time.Time;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
@@ -242,14 +243,16 @@ class ScheduleClusterTest {
     }
 
     @Test
-    @Tag("long")
     void scheduleIsRemovedWhenNoMemberDeclaresIt() {
         TestMember old = this.cluster.join(EVERY_MINUTE);
         TestMember current = this.cluster.join();
         advance(30);
         awaitNext("job", "12:02");
         this.cluster.leave(old);
-        await().until(() -> current.hub().children().isEmpty());
+        await().until(() -> {
+            Time.advance(Duration.ofSeconds(1));
+            return current.hub().children().isEmpty();
+        });
     }
 
     @Tag("extended")

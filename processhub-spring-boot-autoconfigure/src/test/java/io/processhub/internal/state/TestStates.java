@@ -38,11 +38,11 @@ public final class TestStates {
             LeaseDeadline lease) throws InterruptedException {
         ExecutionState owner = new ExecutionState(lease, Thread.currentThread(), () -> {
         });
-        StateLoader loader = new StateLoader(claim, new StateLoader.Request("counter", false, false, false, 0, false, false),
-                checkpoints, owner, (_) -> {
+        StateLoader loader = new StateLoader(claim,
+                new StateLoader.Request("counter", false, false, false, 0, false, false), checkpoints, owner, (_) -> {
                 });
-        HandoverBinding binding = new HandoverBinding(new StateBinding.Child("hub", claim.key(), "counter", checkpoints,
-                new RepeatedFailures(System::nanoTime), () -> {
+        HandoverBinding binding = new HandoverBinding(
+                new StateBinding.Child("hub", claim.key(), "counter", checkpoints, new RepeatedFailures(), () -> {
                 }), loader.load(false), bean, owner);
         binding.restore();
         return binding;
@@ -55,7 +55,7 @@ public final class TestStates {
                 new StateBinding.Child(
                         "hub", key, "test", new Checkpoints(new StateSettings(new MemoryStateStore(),
                                 new JsonStateSerializer(), 1000, HandoverSettings.DEFAULT)),
-                        new RepeatedFailures(System::nanoTime), () -> {
+                        new RepeatedFailures(), () -> {
                         }));
         ReplyGate gate = new ReplyGate(() -> binding, InstantSource.system(), false);
         RunningWork running = new MemberWork(new ExecutionMonitor(ExecutionSettings.DEFAULT), Duration.ofMinutes(10))

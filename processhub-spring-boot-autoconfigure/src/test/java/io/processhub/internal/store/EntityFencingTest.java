@@ -17,6 +17,7 @@ import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.StoredState;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
@@ -100,7 +101,7 @@ class EntityFencingTest {
         DurableTables tables = new DurableTables(DurableTables.PREFIX);
         tables.createForEntities(database);
         StateRows rows = new StateRows(new JdbcEntityStore(database, tables, "hub", TestApplications.LONG), null,
-                new WriteMonitor(System::nanoTime), InstantSource.system());
+                new WriteMonitor(Time::nanos), InstantSource.system());
         Function<Stream<StateCommand>, Map<ChildKey, StoredState>> execute = (commands) -> rows
             .update(commands.map((command) -> new StateRows.Request(command.key(), command, Attachments.NONE, false, 0))
                 .toList());

@@ -15,7 +15,7 @@ import com.hazelcast.spi.impl.operationservice.Operation;
 import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 import org.slf4j.Logger;
@@ -29,7 +29,7 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
 
     private static final Logger log = EscapingLogger.of(Delivery.class);
 
-    private static final LogRateLimiter REPETITIONS = new LogRateLimiter();
+    private static final LogThrottle REPETITIONS = new LogThrottle(log);
 
     /** The response if the hub does not run, but received the first message earlier. */
     public static final String ONLY_FIRST = "only-first";
@@ -201,11 +201,8 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
             received.add(Wire.value(Message.class, message));
         }
         catch (RuntimeException ex) {
-            String again = REPETITIONS.next(String.valueOf(ex.getMessage()), ex, System.nanoTime());
-            if (again != null) {
-                log.warn("Ignoring an unreadable message from a member of another version{}: {}", again,
-                        ex.getMessage());
-            }
+            REPETITIONS.warn(LogThrottle.at(String.valueOf(ex.getMessage()), ex),
+                    "Ignoring an unreadable message from a member of another version: {}", ex.getMessage());
         }
     }
 

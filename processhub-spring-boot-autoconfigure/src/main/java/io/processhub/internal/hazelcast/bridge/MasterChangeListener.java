@@ -12,6 +12,7 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.partition.impl.MigrationManager;
 import com.hazelcast.internal.server.ServerConnection;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +73,7 @@ final class MasterChangeListener implements ConnectionListener<ServerConnection>
     public void connectionRemoved(ServerConnection connection) {
         Address master = this.node.getMasterAddress();
         if (master != null && master.equals(connection.getRemoteAddress())) {
-            this.disconnection = new Disconnection(master, System.nanoTime() + MAX_WAIT.toNanos());
+            this.disconnection = new Disconnection(master, Time.after(MAX_WAIT));
             try {
                 this.schedule.invoke(this.migrations, this.task);
             }
@@ -84,7 +85,7 @@ final class MasterChangeListener implements ConnectionListener<ServerConnection>
 
     private void awaitMaster() {
         Disconnection lost = Objects.requireNonNull(this.disconnection);
-        while (this.node.isRunning() && isChanging(lost.master()) && System.nanoTime() - lost.deadline() < 0) {
+        while (this.node.isRunning() && isChanging(lost.master()) && !Time.hasPassed(lost.deadline())) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }

@@ -2,6 +2,7 @@ package io.processhub.internal.hazelcast.bridge;
 
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ public final class Receipts {
     /**
      * Starts from the time, because a node with persistence keeps its ID across restarts.
      */
-    private static final AtomicLong NUMBERS = new AtomicLong(System.currentTimeMillis() << 16);
+    private static final AtomicLong NUMBERS = new AtomicLong(Time.WALL.millis() << 16);
 
     /** The highest receipt from the other node. */
     private final AtomicLong confirmed = new AtomicLong();

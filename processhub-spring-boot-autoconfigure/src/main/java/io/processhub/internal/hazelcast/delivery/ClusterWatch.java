@@ -7,7 +7,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -23,6 +22,8 @@ import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster.Listener;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -35,8 +36,6 @@ import org.slf4j.Logger;
 final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     private static final Logger log = EscapingLogger.of(ClusterWatch.class);
-
-    private static final long POLL_MILLIS = 100;
 
     private final HazelcastInstance hazelcast;
 
@@ -59,6 +58,8 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
     /** Whether the current merge may end before this node's maps have been merged. */
     private volatile boolean mergesStaleMaps;
 
+    private final Job endWatch = Job.onDemand(Job.TICK, "check that Hazelcast is running", this::checkRunning);
+
     private String lastSelf = "";
 
     private List<String> lastNodes = List.of();
@@ -79,7 +80,7 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
         if (!this.hazelcast.getLifecycleService().isRunning()) {
             publishShutdown("Hazelcast has shut down");
         }
-        Thread.ofPlatform().name("processhub-end-watch").daemon().start(this::watchForEnd);
+        this.endWatch.start(Scheduler.WATCHDOG);
     }
 
     /**
@@ -87,19 +88,14 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      * Hazelcast does not notify its listeners if it shuts down after running out of
      * memory.
      */
-    private void watchForEnd() {
-        try {
-            while (!this.closed && this.hazelcast.getLifecycleService().isRunning()) {
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-                if (this.merging && this.mergesStaleMaps && hasRejoined()) {
-                    publishNodesAfterMerge();
-                }
-            }
+    private boolean checkRunning() {
+        if (!this.hazelcast.getLifecycleService().isRunning()) {
             publishShutdown("Hazelcast has shut down unexpectedly, possibly because it ran out of memory");
         }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
+        else if (this.merging && this.mergesStaleMaps && hasRejoined()) {
+            publishNodesAfterMerge();
         }
+        return !this.closed;
     }
 
     private synchronized boolean hasRejoined() {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -117,7 +118,7 @@ final class DeliveryQueue {
         if (!parcel.isRoutine() || !this.carrier.repeats()) {
             return false;
         }
-        long now = System.nanoTime();
+        long now = Time.nanos();
         Long previous = this.routineSentAt.put(parcel.message().getClass(), now);
         if (previous == null || now - previous < ROUTINE_GAP.toNanos() || !isIdle()) {
             return false;

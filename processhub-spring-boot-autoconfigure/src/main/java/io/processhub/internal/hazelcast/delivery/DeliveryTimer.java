@@ -5,6 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.processhub.internal.time.Time;
+
 /**
  * Applies a timeout to the batch of messages that a {@link DeliveryQueue} has in flight.
  * A single scheduled task is reused for all batches that start before the task runs. This
@@ -31,7 +33,7 @@ final class DeliveryTimer {
      */
     synchronized void watch(CompletableFuture<?> delivery) {
         this.latest = delivery;
-        this.deadline = System.nanoTime() + this.timeoutNanos;
+        this.deadline = Time.nanos() + this.timeoutNanos;
         if (!this.set) {
             schedule(this.timeoutNanos);
         }
@@ -49,7 +51,7 @@ final class DeliveryTimer {
             if (this.latest.isDone()) {
                 return;
             }
-            long left = this.deadline - System.nanoTime();
+            long left = this.deadline - Time.nanos();
             if (left > 0) {
                 schedule(left);
                 return;

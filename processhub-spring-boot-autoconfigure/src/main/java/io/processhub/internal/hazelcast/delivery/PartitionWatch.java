@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.processhub.internal.runtime.Cluster.Listener;
+import io.processhub.internal.time.Time;
 
 /**
  * Notifies a listener when Hazelcast starts and finishes moving its data partitions to
@@ -43,9 +44,9 @@ final class PartitionWatch {
 
     private void awaitStable(long number) {
         try {
-            long end = System.nanoTime() + MAX_WAIT.toNanos();
+            long end = Time.after(MAX_WAIT);
             int calm = 0;
-            while (calm < STABLE_POLLS && this.latest.get() == number && System.nanoTime() - end < 0) {
+            while (calm < STABLE_POLLS && this.latest.get() == number && !Time.hasPassed(end)) {
                 Thread.sleep(POLL_INTERVAL);
                 calm = this.hazelcast.getPartitionService().isLocalMemberSafe() ? calm + 1 : 0;
             }

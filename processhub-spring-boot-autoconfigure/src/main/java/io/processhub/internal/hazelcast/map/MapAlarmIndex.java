@@ -23,6 +23,7 @@ import com.hazelcast.map.IMap;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,13 +75,13 @@ final class MapAlarmIndex implements AlarmIndex {
     @Override
     public Iterator<DueAlarm> due(Instant now) {
         List<UUID> current = this.hazelcast.getCluster().getMembers().stream().map(Member::getUuid).toList();
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         if (now.isAfter(this.horizon) || begin - this.nextScan > 0 || !current.equals(this.members)) {
             scan(now.plus(HORIZON));
             // After a membership change, data may still be migrating or merging.
             boolean stable = this.members.isEmpty() || current.equals(this.members);
             this.nextScan = begin
-                    + Math.max(MIN_SCAN_INTERVAL, stable ? (System.nanoTime() - begin) * SCAN_INTERVAL_FACTOR : 0);
+                    + Math.max(MIN_SCAN_INTERVAL, stable ? (Time.nanos() - begin) * SCAN_INTERVAL_FACTOR : 0);
             this.members = current;
         }
         List<StateKey> keys = List.copyOf(this.changed);

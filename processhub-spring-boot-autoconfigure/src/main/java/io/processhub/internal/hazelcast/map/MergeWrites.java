@@ -4,7 +4,8 @@ import java.time.Duration;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
@@ -21,12 +22,12 @@ final class MergeWrites {
     /** Keeps a store that does not respond from delaying the merge once per entry. */
     private static final Duration PAUSE = Duration.ofSeconds(30);
 
-    private final LogRateLimiter warnings = new LogRateLimiter();
+    private final LogThrottle warnings = new LogThrottle(log);
 
-    private volatile long pausedUntil = System.nanoTime();
+    private volatile long pausedUntil = Time.nanos();
 
     void attempt(Runnable write) {
-        long begin = System.nanoTime();
+        long begin = Time.nanos();
         if (begin - this.pausedUntil < 0) {
             return;
         }
@@ -34,17 +35,15 @@ final class MergeWrites {
             write.run();
         }
         catch (RuntimeException ex) {
-            long now = System.nanoTime();
+            long now = Time.nanos();
             if (now - begin > SLOW.toNanos()) {
                 this.pausedUntil = now + PAUSE.toNanos();
             }
-            String suppressed = this.warnings.next("merge", now);
-            if (suppressed != null) {
-                log.warn(
+            this.warnings
+                .warn("",
                         "Failed to store a result of the merge after a network partition. The merge continues in"
-                                + " memory, and the store keeps what either side wrote last{}: {}",
-                        suppressed, FailureText.withRoot(ex));
-            }
+                                + " memory, and the store keeps what either side wrote last: {}",
+                        FailureText.withRoot(ex));
         }
     }
 

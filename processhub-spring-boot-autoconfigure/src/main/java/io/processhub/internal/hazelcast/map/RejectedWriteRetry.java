@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,7 @@ final class RejectedWriteRetry {
 
     private static final Duration MARGIN = Duration.ofMillis(500);
 
-    private final long begin = System.nanoTime();
+    private final long begin = Time.nanos();
 
     private final Supplier<Duration> retryPeriod;
 
@@ -63,7 +64,7 @@ final class RejectedWriteRetry {
     }
 
     private boolean isInTime() {
-        return System.nanoTime() - this.begin < this.retryPeriod.get().toNanos();
+        return Time.nanos() - this.begin < this.retryPeriod.get().toNanos();
     }
 
     private <T> void tryAgainOrFail(Future<?> waiting, Supplier<CompletionStage<T>> write,

@@ -20,6 +20,7 @@ import com.hazelcast.core.LifecycleListener;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -118,7 +119,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
         }
         try {
             await(write);
-            this.lastSuccess = System.nanoTime();
+            this.lastSuccess = Time.nanos();
             this.missing.removeAll(children);
         }
         catch (StoreRefusal ex) {
@@ -131,7 +132,7 @@ public final class ShutdownFlush implements LifecycleListener, HazelcastInstance
     }
 
     private long timeLeft() {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         if (this.lastSuccess == null) {
             this.lastSuccess = now;
         }

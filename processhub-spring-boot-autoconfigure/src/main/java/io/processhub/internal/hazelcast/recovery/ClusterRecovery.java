@@ -10,15 +10,17 @@ import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.MergePreference;
-import io.processhub.internal.runtime.Polling;
-import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.time.Polling;
+import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
  * Watches the other members on behalf of one Hazelcast member, and runs the classes of
- * this package on two threads that end with that member. Thread-safe.
+ * this package until that member ends. Thread-safe.
  */
 public final class ClusterRecovery {
 
@@ -27,8 +29,6 @@ public final class ClusterRecovery {
 
     private static final String CALL_ONLY = "processhub.call-only";
 
-    private static final Duration INTERVAL = Duration.ofMillis(100);
-
     private static final Logger log = EscapingLogger.of(ClusterRecovery.class);
 
     private final Duration heartbeatInterval;
@@ -36,6 +36,8 @@ public final class ClusterRecovery {
     private final Duration heartbeatTimeout;
 
     private final MergeSearch merges;
+
+    private final LogThrottle failures = new LogThrottle(log);
 
     /**
      * Prepare the configuration of a member that is about to start.
@@ -89,7 +91,7 @@ public final class ClusterRecovery {
 
     /** Return whether to merge into the cluster at an address, as Hazelcast intends. */
     public boolean mayMergeInto(Address target) {
-        return this.merges.mayMergeInto(target, System.nanoTime());
+        return this.merges.mayMergeInto(target, Time.nanos());
     }
 
     /**
@@ -102,14 +104,22 @@ public final class ClusterRecovery {
         LinkRepair links = new LinkRepair(node, contacts, this.heartbeatInterval);
         Runnable removals = isCallOnly(hazelcast.getCluster().getLocalMember())
                 ? new CallOnlyDeference(node, contacts, this.heartbeatInterval) : new RemovalRelay(node);
-        repeat("processhub-contacts", node, () -> {
+        // Hazelcast's locks can block these jobs, and the hubs may share its member.
+        Scheduler scheduler = new Scheduler("processhub-contacts");
+        Job search = Job.onDemand(MergeSearch.INTERVAL, "search for the cluster", () -> {
+            attempt(node, () -> this.merges.search(node));
+            return false;
+        }).blocking().start(scheduler);
+        Job.onDemand(Job.TICK, "check the connections", () -> attempt(node, () -> {
             contacts.update();
             this.merges.observe(node.members());
             links.run();
             removals.run();
             node.suspected().forEach(node::excludeFromMasterElection);
-        });
-        repeat("processhub-rejoin", node, () -> this.merges.search(node));
+            if (this.merges.isSearching(node)) {
+                search.wake();
+            }
+        })).start(scheduler);
         if (!isCallOnly(hazelcast.getCluster().getLocalMember())) {
             awaitConnections(node);
         }
@@ -136,27 +146,20 @@ public final class ClusterRecovery {
 
     }
 
-    private static void repeat(String name, MemberNode node, Step step) {
-        LogRateLimiter failures = new LogRateLimiter();
-        Threads.platform(name).start(() -> {
-            while (node.isRunning()) {
-                try {
-                    Thread.sleep(INTERVAL);
-                    if (node.isJoined()) {
-                        step.run();
-                    }
-                }
-                catch (InterruptedException ex) {
-                    return;
-                }
-                catch (RuntimeException ex) {
-                    String suppressed = failures.next(ex.getClass(), System.nanoTime());
-                    if (suppressed != null && node.isRunning() && node.isJoined()) {
-                        log.warn("Failed to check the connections to the other members; will retry{}.", suppressed, ex);
-                    }
-                }
+    /** Run a step if the member has joined, and return whether the member still runs. */
+    private boolean attempt(MemberNode node, Step step) throws InterruptedException {
+        try {
+            if (node.isRunning() && node.isJoined()) {
+                step.run();
             }
-        });
+        }
+        catch (RuntimeException ex) {
+            if (node.isRunning() && node.isJoined()) {
+                this.failures.warn(ex.getClass(), "Failed to check the connections to the other members; will retry.",
+                        ex);
+            }
+        }
+        return node.isRunning();
     }
 
 }

@@ -10,6 +10,7 @@ import java.util.Set;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Contacts {
 
-    /** The most that the time between two updates counts. */
-    private static final long MAX_STEP = Duration.ofMillis(250).toNanos();
-
     /** Long enough for a connection to be established in any one region. */
     private static final int CONNECT_MILLIS = 400;
 
@@ -28,7 +26,7 @@ final class Contacts {
 
     private Map<Member, Contact> contacts = Map.of();
 
-    private long updatedAt = System.nanoTime();
+    private long updatedAt = Time.runningNanos();
 
     private record Contact(@Nullable Long lastRead, long silent, long disconnected) {
 
@@ -50,8 +48,8 @@ final class Contacts {
     }
 
     void update() {
-        long now = System.nanoTime();
-        long step = Math.min(now - this.updatedAt, MAX_STEP);
+        long now = Time.runningNanos();
+        long step = now - this.updatedAt;
         this.updatedAt = now;
         Map<Member, Contact> next = new LinkedHashMap<>();
         for (Member member : this.node.members()) {

@@ -15,6 +15,7 @@ import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
 import io.processhub.internal.protocol.MergePreference;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 
 /**
  * Makes a member without a quorum rejoin as soon as it can, and keeps the other side from
@@ -32,7 +33,7 @@ final class MergeSearch {
      */
     private static final long PATIENCE = Duration.ofSeconds(9).toNanos();
 
-    private static final Duration PAUSE = Duration.ofMillis(150);
+    static final Duration INTERVAL = Duration.ofMillis(200);
 
     private final Supplier<List<Address>> discovered;
 
@@ -60,7 +61,7 @@ final class MergeSearch {
     }
 
     void observe(List<Member> members) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         for (Member member : members) {
             this.lastSeen.put(member.getAddress(), now);
             this.deferredSince.remove(member.getAddress());
@@ -68,10 +69,14 @@ final class MergeSearch {
         this.lastSeen.values().removeIf((seen) -> now - seen > RETENTION);
     }
 
-    void search(MemberNode node) throws InterruptedException {
+    boolean isSearching(MemberNode node) {
         boolean searches = this.preferences.values().stream().anyMatch(MergePreference::searches)
                 || node.members().stream().allMatch(ClusterRecovery::isCallOnly);
-        if (!searches || stays() || !node.isMaster()) {
+        return searches && !stays() && node.isMaster();
+    }
+
+    void search(MemberNode node) throws InterruptedException {
+        if (!isSearching(node)) {
             return;
         }
         // A voter's address alone is not enough, because the database may be a copy.
@@ -87,7 +92,6 @@ final class MergeSearch {
                         && node.members().stream().map(Member::getAddress).noneMatch(this::isVoter));
             }
         }
-        Thread.sleep(PAUSE);
     }
 
     private boolean isVoter(Address address) {

@@ -11,7 +11,7 @@ import java.util.concurrent.Future;
 
 import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.runtime.Polling;
+import io.processhub.internal.time.Polling;
 
 /**
  * Lets the oldest responsive worker remove members although it is not Hazelcast's master.

@@ -17,6 +17,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
+import io.processhub.internal.time.Time;
+
 /**
  * Supplies TLS settings with a key that this member generates and that never leaves its
  * memory. A peer is trusted if it has published its certificate. A new key is used only
@@ -63,7 +65,7 @@ public final class GeneratedKeys implements Supplier<TlsContext> {
      * rotation takes two calls, so that peers can read the new one.
      */
     public synchronized void publish(Consumer<String> publisher) {
-        boolean due = Duration.ofNanos(System.nanoTime() - this.current.createdAt()).compareTo(this.rotation) >= 0;
+        boolean due = Time.since(this.current.createdAt()).compareTo(this.rotation) >= 0;
         if (due && !this.rotating) {
             this.other = generate();
         }
@@ -91,7 +93,7 @@ public final class GeneratedKeys implements Supplier<TlsContext> {
             return new Key(
                     new TlsContext(managers.getKeyManagers(), certificate,
                             new PinnedCertificates(Predicate.<String>isEqual(text).or(this.published))),
-                    text, System.nanoTime());
+                    text, Time.nanos());
         }
         catch (GeneralSecurityException | IOException ex) {
             throw new IllegalStateException(

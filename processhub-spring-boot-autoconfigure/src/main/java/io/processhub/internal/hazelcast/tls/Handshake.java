@@ -17,6 +17,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLException;
 
+import io.processhub.internal.time.Time;
+
 /**
  * One TLS handshake on a non-blocking socket. It blocks the calling thread, and ends when
  * that thread is interrupted or the timeout expires.
@@ -42,7 +44,7 @@ final class Handshake implements AutoCloseable {
     Handshake(SocketChannel socket, Duration timeout) throws IOException {
         this.socket = socket;
         this.selector = Selector.open();
-        this.deadline = System.nanoTime() + timeout.toNanos();
+        this.deadline = Time.after(timeout);
     }
 
     /** Wait for the first bytes from the peer, and return them without consuming them. */
@@ -133,7 +135,7 @@ final class Handshake implements AutoCloseable {
      * would reset it and might discard the response.
      */
     private void linger() throws IOException {
-        this.deadline = System.nanoTime() + LINGER.toNanos();
+        this.deadline = Time.after(LINGER);
         this.socket.shutdownOutput();
         while (this.socket.read(this.in.clear()) >= 0) {
             await(SelectionKey.OP_READ);
@@ -176,7 +178,7 @@ final class Handshake implements AutoCloseable {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("The TLS handshake was cancelled");
         }
-        long millis = Duration.ofNanos(this.deadline - System.nanoTime()).toMillis();
+        long millis = Duration.ofNanos(this.deadline - Time.nanos()).toMillis();
         if (millis <= 0) {
             throw new SocketTimeoutException("The TLS handshake timed out");
         }

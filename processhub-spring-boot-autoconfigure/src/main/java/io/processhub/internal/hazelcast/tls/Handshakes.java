@@ -23,7 +23,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import org.slf4j.Logger;
 
 /**
@@ -56,7 +56,7 @@ public final class Handshakes {
 
     private final Set<String> logged = new HashSet<>();
 
-    private final LogRateLimiter logRate = new LogRateLimiter();
+    private final LogThrottle logRate = new LogThrottle(log);
 
     private record Pending(InetAddress host, Thread thread) {
     }
@@ -158,16 +158,16 @@ public final class Handshakes {
     private void warnOnce(String connection, String cause) {
         synchronized (this.logged) {
             String key = connection + cause;
-            if (this.logged.contains(key) || this.logRate.next("", System.nanoTime()) == null) {
-                return;
+            if (!this.logged.contains(key) && this.logRate.warn("",
+                    "Closed a connection {} because the TLS handshake failed: {}. If the other side is a member, compare"
+                            + " the SSL bundles (processhub.cluster.ssl).",
+                    connection, cause)) {
+                if (this.logged.size() >= MAX_LOGGED) {
+                    this.logged.clear();
+                }
+                this.logged.add(key);
             }
-            if (this.logged.size() >= MAX_LOGGED) {
-                this.logged.clear();
-            }
-            this.logged.add(key);
         }
-        log.warn("Closed a connection {} because the TLS handshake failed: {}. If the other side is a member, compare"
-                + " the SSL bundles (processhub.cluster.ssl).", connection, cause);
     }
 
 }

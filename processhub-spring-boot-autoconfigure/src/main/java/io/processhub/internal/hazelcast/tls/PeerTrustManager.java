@@ -13,6 +13,8 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.net.ssl.X509TrustManager;
 
+import io.processhub.internal.time.Time;
+
 import org.springframework.util.PatternMatchUtils;
 
 /**
@@ -56,7 +58,7 @@ final class PeerTrustManager implements X509TrustManager {
      */
     void checkValidityAndName(X509Certificate certificate) throws CertificateException {
         String subject = "the certificate '" + certificate.getSubjectX500Principal().getName() + "'";
-        Instant now = Instant.now();
+        Instant now = Time.now();
         if (now.isAfter(certificate.getNotAfter().toInstant())) {
             throw new CertificateException(subject + " expired at " + certificate.getNotAfter().toInstant());
         }

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -96,7 +97,7 @@ public final class ReloadableTlsContext implements Supplier<TlsContext> {
 
     /** Retry later if the issuer's clock is ahead of this member's. */
     private void retryOnceValid(SslBundle bundle, Instant validFrom) {
-        long millis = Duration.between(Instant.now(), validFrom.plusSeconds(1)).toMillis();
+        long millis = Duration.between(Time.now(), validFrom.plusSeconds(1)).toMillis();
         if (millis > 0) {
             CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(() -> retry(bundle));
         }

@@ -20,9 +20,9 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ArbiterRecord;
-import io.processhub.internal.runtime.RunningTime;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.jdbc.PrimaryServer.Tracked;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -56,7 +56,7 @@ final class ArbiterConnection {
 
     private final AtomicReference<@Nullable Tracked> cached = new AtomicReference<>();
 
-    private volatile long replacedAt = System.nanoTime();
+    private volatile long replacedAt = Time.leaseNanos();
 
     ArbiterConnection(DataSource database, boolean unpooled, PrimaryServer primary, String threadName) {
         this.unpooled = unpooled;
@@ -81,7 +81,7 @@ final class ArbiterConnection {
             FutureTask<@Nullable ArbiterRecord> task = new FutureTask<>(attempt::run);
             this.threads.execute(task);
             try {
-                result.complete(RunningTime.get(task, timeout));
+                result.complete(Time.await(task, timeout));
             }
             catch (ExecutionException ex) {
                 result.completeExceptionally(Objects.requireNonNullElse(ex.getCause(), ex));
@@ -173,8 +173,8 @@ final class ArbiterConnection {
 
         /** Keep the old connection if the server has no other. */
         private void replaceIfOld() {
-            if (System.nanoTime() - ArbiterConnection.this.replacedAt > MAX_LIFETIME.toNanos()) {
-                ArbiterConnection.this.replacedAt = System.nanoTime();
+            if (Time.leaseNanos() - ArbiterConnection.this.replacedAt > MAX_LIFETIME.toNanos()) {
+                ArbiterConnection.this.replacedAt = Time.leaseNanos();
                 try {
                     close(ArbiterConnection.this.cached.getAndSet(connect()));
                 }

@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +58,7 @@ final class ConnectionBudget {
 
         private final BackgroundScope work;
 
-        private final long requestedAt = System.nanoTime();
+        private final long requestedAt = Time.nanos();
 
         private final CountDownLatch granted = new CountDownLatch(1);
 
@@ -84,7 +85,7 @@ final class ConnectionBudget {
 
     /**
      * Wait for a permit, and return {@code null} if there is none by the given
-     * {@link System#nanoTime()}.
+     * {@link Time#nanos()}.
      */
     @Nullable Permit acquire(BackgroundScope work, long end) throws InterruptedException {
         Permit permit = new Permit(work);
@@ -92,9 +93,9 @@ final class ConnectionBudget {
         try {
             int queued = enqueue(permit);
             while (!permit.granted.await(
-                    Math.min(end - System.nanoTime(), POLL_INTERVAL * Math.min(queued, MAX_POLL_FACTOR)),
+                    Math.min(end - Time.nanos(), POLL_INTERVAL * Math.min(queued, MAX_POLL_FACTOR)),
                     TimeUnit.NANOSECONDS)) {
-                if (System.nanoTime() - end >= 0) {
+                if (Time.hasPassed(end)) {
                     return withdraw(permit) ? null : permit;
                 }
                 queued = update();
@@ -116,7 +117,7 @@ final class ConnectionBudget {
     }
 
     private synchronized boolean withdraw(Permit permit) {
-        this.deniedAt.put(permit.work.type(), System.nanoTime());
+        this.deniedAt.put(permit.work.type(), Time.nanos());
         return this.waiting.remove(permit);
     }
 
@@ -175,7 +176,7 @@ final class ConnectionBudget {
     /** Return whether more tasks of a type would only wait. */
     synchronized boolean isExhausted(String type) {
         update();
-        long now = System.nanoTime();
+        long now = Time.nanos();
         this.deniedAt.entrySet().removeIf((denial) -> now - denial.getValue() > PAUSE || hasRoom(denial.getKey()));
         return this.deniedAt.containsKey(type) || this.waiting.stream()
             .anyMatch((permit) -> permit.work.type().equals(type) && now - permit.requestedAt > LONG_WAIT);

@@ -9,6 +9,8 @@ import java.time.Duration;
 
 import javax.sql.DataSource;
 
+import io.processhub.internal.time.Time;
+
 import org.springframework.jdbc.datasource.init.DatabasePopulator;
 
 /**
@@ -27,13 +29,13 @@ public record H2ExclusiveScript(DatabasePopulator script) implements DatabasePop
 
     /** Obtain a connection, retrying while H2 rejects it because a script is running. */
     static Connection connect(DataSource database, Duration timeout) throws SQLException, InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = Time.after(timeout);
         while (true) {
             try {
                 return database.getConnection();
             }
             catch (SQLException ex) {
-                if (ex.getErrorCode() != ALREADY_EXCLUSIVE || System.nanoTime() - deadline > 0) {
+                if (ex.getErrorCode() != ALREADY_EXCLUSIVE || Time.hasPassed(deadline)) {
                     throw ex;
                 }
             }
@@ -43,10 +45,10 @@ public record H2ExclusiveScript(DatabasePopulator script) implements DatabasePop
 
     @Override
     public void populate(Connection connection) throws SQLException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long deadline = Time.after(TIMEOUT);
         try (Statement statement = connection.createStatement()) {
             while (!tryPopulate(connection, statement)) {
-                if (System.nanoTime() - deadline > 0) {
+                if (Time.hasPassed(deadline)) {
                     throw new SQLTimeoutException("Timed out after " + TIMEOUT.toSeconds()
                             + " s waiting for the open transactions in H2 to end. Stop all members and run transaction-h2.sql.");
                 }

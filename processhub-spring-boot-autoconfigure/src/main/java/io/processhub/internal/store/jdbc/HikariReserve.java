@@ -18,6 +18,7 @@ import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.ConcurrentBag;
 import com.zaxxer.hikari.util.ConcurrentBag.IConcurrentBagEntry;
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.DirectFieldAccessor;
@@ -107,7 +108,7 @@ final class HikariReserve implements AutoCloseable {
     }
 
     private IConcurrentBagEntry borrow(@Nullable BackgroundScope work) throws SQLException, InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(this.pool.getConnectionTimeout());
+        long end = Time.nanos() + TimeUnit.MILLISECONDS.toNanos(this.pool.getConnectionTimeout());
         this.preferred.remove();
         try {
             return (work != null) ? borrowWithinBudget(work, end) : poll(end, () -> borrowInTurn(end));
@@ -121,7 +122,7 @@ final class HikariReserve implements AutoCloseable {
             throws SQLException, InterruptedException {
         boolean deferrable = work.isDeferrable();
         ConnectionBudget.Permit permit = this.budget.acquire(work,
-                deferrable ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS) : end);
+                deferrable ? Time.nanos() + TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS) : end);
         if (permit == null && deferrable) {
             throw deferral(work);
         }
@@ -166,7 +167,7 @@ final class HikariReserve implements AutoCloseable {
             if (entry != null) {
                 return entry;
             }
-            if (System.nanoTime() - end >= 0 || this.pool.isClosed()) {
+            if (Time.hasPassed(end) || this.pool.isClosed()) {
                 try {
                     // Let the pool count the timeout and report its cause.
                     validate(this.pool, 0);
@@ -184,14 +185,14 @@ final class HikariReserve implements AutoCloseable {
      * Wait for a connection of either pool, and return {@code null} after the timeout.
      */
     private @Nullable IConcurrentBagEntry borrowInTurn(long end) throws SQLException, InterruptedException {
-        if (!this.queue.tryLock(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        if (!this.queue.tryLock(end - Time.nanos(), TimeUnit.NANOSECONDS)) {
             return borrowFromPool(end);
         }
         try {
             while (true) {
                 IConcurrentBagEntry entry = (this.size < 1 || hasRoom(this.pool)) ? borrowFromPool(end)
                         : borrowFromReserve(end);
-                if (entry != null || System.nanoTime() - end >= 0 || this.pool.isClosed()) {
+                if (entry != null || Time.hasPassed(end) || this.pool.isClosed()) {
                     return entry;
                 }
                 Thread.sleep(POLL_INTERVAL);
@@ -207,7 +208,7 @@ final class HikariReserve implements AutoCloseable {
     }
 
     private static long attemptMillis(long end) {
-        return Math.clamp(TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()), 1, ATTEMPT_MILLIS);
+        return Math.clamp(TimeUnit.NANOSECONDS.toMillis(end - Time.nanos()), 1, ATTEMPT_MILLIS);
     }
 
     private @Nullable IConcurrentBagEntry borrowFromReserve(long end) throws SQLException, InterruptedException {

@@ -18,6 +18,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,21 +76,21 @@ public final class JdbcArbiter implements Arbiter {
     @Override
     public CompletionStage<@Nullable ArbiterRecord> ask(Effect.CallArbiter question) {
         return this.writer.execute((session) -> {
-            long end = System.nanoTime() + this.limit.toNanos();
+            long end = Time.leaseNanos() + this.limit.toNanos();
             while (true) {
                 try {
-                    long begin = System.nanoTime();
+                    long begin = Time.leaseNanos();
                     // MariaDB can report success when the timeout ends its wait for a
                     // replica.
                     boolean committed = write(session, question) > 0
-                            && System.nanoTime() - begin < session.timeout().toNanos();
+                            && Time.leaseNanos() - begin < session.timeout().toNanos();
                     VoterSet next = question.next();
                     return read(session, !committed ? -1 : (next != null) ? next.term().ballot() : question.number());
                 }
                 catch (SQLException ex) {
                     // Members that update the row together can cause a serialization
                     // failure.
-                    if (!"40001".equals(ex.getSQLState()) || System.nanoTime() - end > 0) {
+                    if (!"40001".equals(ex.getSQLState()) || Time.leaseNanos() - end > 0) {
                         throw ex;
                     }
                 }

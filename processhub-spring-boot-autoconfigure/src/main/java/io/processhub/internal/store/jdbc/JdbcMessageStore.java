@@ -30,6 +30,7 @@ import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,7 +101,7 @@ final class JdbcMessageStore implements MessageStore {
 
     private final SnapshotHorizon horizon;
 
-    private volatile long namesPurgedAt = System.nanoTime();
+    private volatile long namesPurgedAt = Time.nanos();
 
     private record InboxRead(String inbox, long now) {
     }
@@ -318,14 +319,14 @@ final class JdbcMessageStore implements MessageStore {
         int compensated = purge(session, new Sql(expired, queue(Status.COMPENSATED), before));
         int discarded = purge(session, new Sql(expired, this.discardedQueue, before));
         // Behind a long snapshot, each purge would visit all names that it has deleted.
-        boolean waits = longSnapshot() != null && System.nanoTime() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
+        boolean waits = longSnapshot() != null && Time.nanos() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
         int names = waits ? 0
                 : purge(session,
                         new Sql("queue = ? and (select id from " + this.table
                                 + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
                                 + "')) is null", this.startedQueue));
         if (!waits && names < PURGE_SIZE) {
-            this.namesPurgedAt = System.nanoTime();
+            this.namesPurgedAt = Time.nanos();
         }
         return compensated == PURGE_SIZE || discarded == PURGE_SIZE || names == PURGE_SIZE;
     }
@@ -580,8 +581,7 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public @Nullable LongSnapshot longSnapshot() {
         SnapshotHorizon.Held held = this.horizon.held();
-        return (held != null) ? new LongSnapshot(held.holder(), Duration.ofNanos(System.nanoTime() - held.since()))
-                : null;
+        return (held != null) ? new LongSnapshot(held.holder(), Time.since(held.since())) : null;
     }
 
     /**

@@ -9,6 +9,8 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
+import io.processhub.internal.time.Time;
+
 /**
  * Remembers where the pending messages of each inbox, and of the whole hub, begin. Behind
  * a long snapshot, PostgreSQL would otherwise visit every delivered message on each read.
@@ -42,7 +44,7 @@ final class MessageFloors {
     record Floor(long prompt, long time, long settled, long raisedAt, long expiresAt) {
 
         Floor raise(long nextPrompt, long nextTime, long nextSettled) {
-            return new Floor(nextPrompt, nextTime, nextSettled, System.nanoTime(), this.expiresAt);
+            return new Floor(nextPrompt, nextTime, nextSettled, Time.nanos(), this.expiresAt);
         }
 
     }
@@ -52,7 +54,7 @@ final class MessageFloors {
     }
 
     private Floor known(String name) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         Floor floor = this.floors.get(name);
         return (floor != null && now - floor.expiresAt() < 0) ? floor : new Floor(0, 1, Long.MAX_VALUE,
                 now - RAISE_INTERVAL, now + ThreadLocalRandom.current().nextLong(LIFETIME, 2 * LIFETIME));
@@ -63,8 +65,7 @@ final class MessageFloors {
         Map<String, Floor> found = new LinkedHashMap<>();
         inboxes.forEach((inbox) -> found.put(inbox, known(inbox)));
         List<String> outdated = inboxes.stream()
-            .filter((
-                    inbox) -> System.nanoTime() - Objects.requireNonNull(found.get(inbox)).raisedAt() >= RAISE_INTERVAL)
+            .filter((inbox) -> Time.nanos() - Objects.requireNonNull(found.get(inbox)).raisedAt() >= RAISE_INTERVAL)
             .toList();
         if (!outdated.isEmpty()) {
             String first = "(select %s from " + this.table
@@ -98,7 +99,7 @@ final class MessageFloors {
     /** Return the time before which a queue has no message. */
     long ofQueue(SqlSession session, String queue, long settled, long now) throws SQLException {
         Floor floor = known(queue);
-        if (System.nanoTime() - floor.raisedAt() >= RAISE_INTERVAL) {
+        if (Time.nanos() - floor.raisedAt() >= RAISE_INTERVAL) {
             String first = "(select ready_at from " + this.table
                     + " where queue = ? and %s order by queue, ready_at limit 1)";
             long time = session

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
 
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +28,12 @@ final class OwnIdleTimeouts {
     /** Return a connection's timeout, if it is known to be at most this long. */
     @Nullable Duration find(Connection connection, Duration limit) throws SQLException {
         Seen seen = this.timeouts.get(ServerSessions.physical(connection));
-        return (seen != null && System.nanoTime() - seen.at() < MAX_AGE && seen.timeout().compareTo(limit) <= 0)
+        return (seen != null && Time.nanos() - seen.at() < MAX_AGE && seen.timeout().compareTo(limit) <= 0)
                 ? seen.timeout() : null;
     }
 
     void record(Connection connection, Duration timeout) throws SQLException {
-        this.timeouts.put(ServerSessions.physical(connection), new Seen(timeout, System.nanoTime()));
+        this.timeouts.put(ServerSessions.physical(connection), new Seen(timeout, Time.nanos()));
     }
 
 }

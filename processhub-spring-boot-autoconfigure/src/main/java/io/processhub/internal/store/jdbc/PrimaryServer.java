@@ -13,6 +13,7 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -37,7 +38,7 @@ public final class PrimaryServer {
 
     private static final Map<DataSource, PrimaryServer> instances = Collections.synchronizedMap(new WeakHashMap<>());
 
-    private volatile long renewedAt = System.nanoTime();
+    private volatile long renewedAt = Time.nanos();
 
     private volatile long probedAt = this.renewedAt;
 
@@ -65,7 +66,7 @@ public final class PrimaryServer {
 
     /** Reuse none of the current connections, including those that are in use. */
     void renew() {
-        this.renewedAt = System.nanoTime();
+        this.renewedAt = Time.nanos();
     }
 
     /**
@@ -86,7 +87,7 @@ public final class PrimaryServer {
     }
 
     private synchronized void reached(String current) {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         this.moved |= this.server != null && !this.server.equals(current);
         this.server = current;
         this.probedAt = now;
@@ -115,10 +116,10 @@ public final class PrimaryServer {
      */
     void probe(DataSource driver) {
         synchronized (this) {
-            if (this.server == null || System.nanoTime() - this.probedAt < PROBE_INTERVAL) {
+            if (this.server == null || Time.nanos() - this.probedAt < PROBE_INTERVAL) {
                 return;
             }
-            this.probedAt = System.nanoTime();
+            this.probedAt = Time.nanos();
         }
         Threads.virtual("processhub-primary-check")
             .start(() -> ServerSessions.inspect(driver, DatabaseIdentity::of)
@@ -133,7 +134,7 @@ public final class PrimaryServer {
 
         private final Dialect dialect;
 
-        private final long openedAt = System.nanoTime();
+        private final long openedAt = Time.nanos();
 
         private long checkedAt = this.openedAt;
 
@@ -151,7 +152,7 @@ public final class PrimaryServer {
         }
 
         boolean isOlderThan(Duration age) {
-            return System.nanoTime() - this.openedAt > age.toNanos();
+            return Time.nanos() - this.openedAt > age.toNanos();
         }
 
         /**
@@ -161,7 +162,7 @@ public final class PrimaryServer {
             if (this.openedAt - PrimaryServer.this.renewedAt < 0) {
                 return false;
             }
-            if (System.nanoTime() - this.checkedAt < CHECK_INTERVAL) {
+            if (Time.nanos() - this.checkedAt < CHECK_INTERVAL) {
                 return true;
             }
             try {
@@ -169,7 +170,7 @@ public final class PrimaryServer {
                     renew();
                     return false;
                 }
-                this.checkedAt = System.nanoTime();
+                this.checkedAt = Time.nanos();
                 return true;
             }
             catch (SQLException ex) {

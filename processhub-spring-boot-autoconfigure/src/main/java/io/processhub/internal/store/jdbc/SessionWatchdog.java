@@ -13,8 +13,9 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.LogRateLimiter;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -35,7 +36,7 @@ final class SessionWatchdog {
 
     private final Map<Connection, Session> sessions = Collections.synchronizedMap(new WeakHashMap<>());
 
-    private final LogRateLimiter warnings = new LogRateLimiter();
+    private final LogThrottle warnings = new LogThrottle(log);
 
     private volatile @Nullable String server;
 
@@ -44,7 +45,7 @@ final class SessionWatchdog {
     /** Whether the hub has reached another server since the last takeover. */
     private volatile boolean moved;
 
-    private volatile long serverSince = System.nanoTime();
+    private volatile long serverSince = Time.nanos();
 
     /**
      * What a server reports about a connection.
@@ -69,7 +70,7 @@ final class SessionWatchdog {
 
         private final Connection connection;
 
-        private final long begin = System.nanoTime();
+        private final long begin = Time.nanos();
 
         /** The driver's connection, unless it may lead to a replica or a proxy. */
         private volatile @Nullable Connection physical;
@@ -125,9 +126,9 @@ final class SessionWatchdog {
             boolean postgres = session.dialect() == Dialect.POSTGRESQL;
             Session own = session.query(new Sql(Session.query(session.dialect())), Session::read).getFirst();
             boolean changed = isTakenOver(session, own.server());
-            this.serverSince = changed ? System.nanoTime() : this.serverSince;
+            this.serverSince = changed ? Time.nanos() : this.serverSince;
             List<Watch> old = this.watches.stream()
-                .filter((watch) -> System.nanoTime() - watch.begin > this.timeout)
+                .filter((watch) -> Time.nanos() - watch.begin > this.timeout)
                 .toList();
             if (!old.isEmpty()) {
                 Map<Long, Boolean> idle = new HashMap<>();
@@ -208,12 +209,9 @@ final class SessionWatchdog {
         int misses = dead ? watch.misses + 1 : 0;
         watch.misses = misses;
         if (misses > 1 && this.watches.remove(watch)) {
-            String suppressed = this.warnings.next(cause, System.nanoTime());
-            if (suppressed != null) {
-                log.warn(
-                        "The session of a child's transaction {}. Closing its connection, which fails that transaction{}.",
-                        cause, suppressed);
-            }
+            this.warnings.warn(cause,
+                    "The session of a child's transaction {}. Closing its connection, which fails that transaction.",
+                    cause);
             Threads.virtual("processhub-abort").start(() -> {
                 try {
                     watch.connection.abort(Runnable::run);

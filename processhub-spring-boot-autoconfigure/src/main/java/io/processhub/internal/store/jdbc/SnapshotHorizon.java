@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.UUID;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -89,11 +90,11 @@ final class SnapshotHorizon {
     /** Return the long snapshot, if a recent check has found one. */
     @Nullable Held held() {
         Held current = this.held;
-        return (current != null && System.nanoTime() - current.checkedAt() < VALIDITY) ? current : null;
+        return (current != null && Time.nanos() - current.checkedAt() < VALIDITY) ? current : null;
     }
 
     void check(SqlSession session) throws SQLException {
-        long now = System.nanoTime();
+        long now = Time.nanos();
         Oldest oldest = session
             .query(new Sql(OLDEST, this.table),
                     (row) -> new Oldest(row.getString(1), row.getLong(2), row.getLong(3), row.getString(4)))

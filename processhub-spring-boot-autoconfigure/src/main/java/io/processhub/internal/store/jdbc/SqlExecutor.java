@@ -20,8 +20,8 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.runtime.RunningTime;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -75,7 +75,7 @@ public final class SqlExecutor {
     /** How long the last commit took, in nanoseconds. */
     private volatile long commitTime;
 
-    private volatile Outage outage = new Outage("", System.nanoTime());
+    private volatile Outage outage = new Outage("", Time.nanos());
 
     /** Rejects only writes, each of which would otherwise open a new connection. */
     private volatile Outage readOnly = this.outage;
@@ -90,7 +90,7 @@ public final class SqlExecutor {
     private record Outage(String reason, long end) {
 
         void requireEnded() {
-            if (this.end - System.nanoTime() > 0) {
+            if (this.end - Time.nanos() > 0) {
                 throw new NotStoredException(FAILURE_PREFIX + this.reason);
             }
         }
@@ -147,10 +147,10 @@ public final class SqlExecutor {
         Future<T> result = this.threads.submit(() -> operation.runWithRetry(work));
         try {
             try {
-                return RunningTime.get(result, this.limit);
+                return Time.await(result, this.limit);
             }
             catch (TimeoutException ex) {
-                return RunningTime.get(result,
+                return Time.await(result,
                         operation.extraTime().plus((operation.commits.get() > 0) ? commitGrace : Duration.ZERO));
             }
         }
@@ -204,7 +204,7 @@ public final class SqlExecutor {
     }
 
     private void pause(String reason, Duration duration) {
-        this.outage = new Outage(reason, System.nanoTime() + duration.toNanos());
+        this.outage = new Outage(reason, Time.after(duration));
     }
 
     private Connection connect() throws SQLException, InterruptedException {
@@ -241,7 +241,7 @@ public final class SqlExecutor {
         private final AtomicInteger commits = new AtomicInteger();
 
         <T> T runWithRetry(Work<T> work) throws SQLException, InterruptedException {
-            long begin = System.nanoTime();
+            long begin = Time.nanos();
             long delay = 5;
             for (int attempt = 1;; attempt++) {
                 try {
@@ -249,7 +249,7 @@ public final class SqlExecutor {
                 }
                 catch (SQLException ex) {
                     if (SqlFailure.of(ex) != SqlFailure.CONFLICT
-                            || attempt >= MIN_ATTEMPTS && System.nanoTime() - begin > conflictTimeout()) {
+                            || attempt >= MIN_ATTEMPTS && Time.nanos() - begin > conflictTimeout()) {
                         throw ex;
                     }
                 }
@@ -270,8 +270,7 @@ public final class SqlExecutor {
                 if (kind == SqlFailure.READ_ONLY) {
                     // Any pool would keep the connection after the primary has moved.
                     abort();
-                    SqlExecutor.this.readOnly = new Outage(describe(ex),
-                            System.nanoTime() + PAUSE_AFTER_ERROR.toNanos());
+                    SqlExecutor.this.readOnly = new Outage(describe(ex), Time.after(PAUSE_AFTER_ERROR));
                 }
                 if ((kind == SqlFailure.UNAVAILABLE || kind == SqlFailure.READ_ONLY)
                         && SqlExecutor.this.database instanceof HubConnectionPool pool) {
@@ -322,9 +321,9 @@ public final class SqlExecutor {
                 this.commits.incrementAndGet();
             }
             try {
-                long begin = System.nanoTime();
+                long begin = Time.nanos();
                 int count = commit.send();
-                SqlExecutor.this.commitTime = System.nanoTime() - begin;
+                SqlExecutor.this.commitTime = Time.nanos() - begin;
                 return count;
             }
             catch (SQLException ex) {

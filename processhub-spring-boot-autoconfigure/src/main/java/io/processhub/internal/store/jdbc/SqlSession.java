@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.ToIntFunction;
 
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.convert.DurationStyle;
@@ -178,7 +179,7 @@ public final class SqlSession {
     private int execute(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
         int count = send(sql, reader);
         if (this.ending && !this.keepsOwnLimit && this.idleLimit != null) {
-            this.idleLimit = new IdleLimit(this.timeout, "processhub.durability.time-limit", System.nanoTime());
+            this.idleLimit = new IdleLimit(this.timeout, "processhub.durability.time-limit", Time.nanos());
         }
         return count;
     }
@@ -300,8 +301,8 @@ public final class SqlSession {
             own = (own != null) ? own : limitPostgresIdleTime(limit, maxOwn, known);
         }
         this.keepsOwnLimit = own != null && own.compareTo(idleTimeBeforeCommit(this.timeout)) <= 0;
-        this.idleLimit = (own != null) ? new IdleLimit(own, "PostgreSQL's " + IDLE_TIMEOUT, System.nanoTime())
-                : new IdleLimit(limit, "processhub.durability.transaction-idle-timeout", System.nanoTime());
+        this.idleLimit = (own != null) ? new IdleLimit(own, "PostgreSQL's " + IDLE_TIMEOUT, Time.nanos())
+                : new IdleLimit(limit, "processhub.durability.transaction-idle-timeout", Time.nanos());
         return own == null;
     }
 
@@ -337,7 +338,7 @@ public final class SqlSession {
     /** Explain the loss of the connection, if an idle timeout can have caused it. */
     @Nullable String exceededIdleLimit() {
         IdleLimit limit = this.idleLimit;
-        if (limit == null || System.nanoTime() - limit.since() < limit.duration().toNanos() || isConnected()) {
+        if (limit == null || Time.nanos() - limit.since() < limit.duration().toNanos() || isConnected()) {
             return null;
         }
         return "A child's transaction lost its connection. Unless the database failed, it ended the transaction for being idle for "

@@ -19,6 +19,7 @@ import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.time.Time;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
@@ -109,11 +110,11 @@ class DeliveryQueuesTest {
         DeliveryTimer timer = new DeliveryTimer(timeout);
         for (int round = 0; round < 3; round++) {
             timer.watch(CompletableFuture.completedFuture(true));
-            long half = System.nanoTime() + timeout.toNanos() / 2;
-            await().pollInterval(Duration.ofMillis(5)).until(() -> System.nanoTime() - half >= 0);
+            long half = Time.nanos() + timeout.toNanos() / 2;
+            await().pollInterval(Duration.ofMillis(5)).until(() -> Time.nanos() - half >= 0);
             CompletableFuture<Boolean> lost = new CompletableFuture<>();
-            long began = System.nanoTime();
-            CompletableFuture<Long> waited = lost.handle((_, _) -> System.nanoTime() - began);
+            long began = Time.nanos();
+            CompletableFuture<Long> waited = lost.handle((_, _) -> Time.nanos() - began);
             timer.watch(lost);
             assertThat(waited).succeedsWithin(TestApplications.LONG).matches((nanos) -> nanos >= timeout.toNanos());
             assertThat(lost.exceptionNow()).isInstanceOf(TimeoutException.class);

@@ -1,4 +1,4 @@
-package io.processhub.internal.runtime;
+package io.processhub.internal.time;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +12,8 @@ public final class Polling {
 
     /** Poll a condition, and return whether it became true before the timeout. */
     public static boolean await(BooleanSupplier condition, Duration longest) throws InterruptedException {
-        long end = System.nanoTime() + longest.toNanos();
-        while (!condition.getAsBoolean() && System.nanoTime() < end) {
+        long end = Time.after(longest);
+        while (!condition.getAsBoolean() && !Time.hasPassed(end)) {
             TimeUnit.MILLISECONDS.sleep(5);
         }
         return condition.getAsBoolean();

@@ -1,4 +1,4 @@
-package io.processhub.internal.runtime;
+package io.processhub.internal.time;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,11 +12,11 @@ public final class MonotonicClock implements InstantSource {
 
     private final Instant start;
 
-    private final long startNanos = System.nanoTime();
+    private final long startNanos = Time.leaseNanos();
 
     /** Create a clock that starts at the current wall-clock time. */
     public MonotonicClock() {
-        this(Instant.now());
+        this(Time.now());
     }
 
     /** Create a clock that starts at the given time. */
@@ -26,11 +26,11 @@ public final class MonotonicClock implements InstantSource {
 
     @Override
     public Instant instant() {
-        return this.start.plusNanos(System.nanoTime() - this.startNanos);
+        return this.start.plusNanos(Time.leaseNanos() - this.startNanos);
     }
 
     /**
-     * Return the {@link System#nanoTime()} value that corresponds to a time of this
+     * Return the {@link Time#leaseNanos()} value that corresponds to a time of this
      * clock.
      */
     public long nanosAt(Instant instant) {

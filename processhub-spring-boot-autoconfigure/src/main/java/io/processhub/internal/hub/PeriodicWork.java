@@ -1,0 +1,267 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.processhub.LoadSampling;
+import io.processhub.Member;
+import io.processhub.internal.child.ChildHost;
+import io.processhub.internal.entity.AlarmStatus;
+import io.processhub.internal.entity.DueWork;
+import io.processhub.internal.entity.Entities;
+import io.processhub.internal.entity.Reactivation;
+import io.processhub.internal.entity.UndefinedTypes;
+import io.processhub.internal.message.MessagePoller;
+import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
+import io.processhub.internal.protocol.Ending;
+import io.processhub.internal.range.RangeConversion;
+import io.processhub.internal.range.RangeResumer;
+import io.processhub.internal.range.RangeStarter;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.DurableStateStore;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.type.ChildClient;
+import io.processhub.internal.type.ChildTypes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists and starts every {@link Job} of a member. A job that its owner has to wake is
+ * created by that owner. Only the event loop, the lease and the arbiter keep their own
+ * time. Thread-safe.
+ */
+final class PeriodicWork {
+
+    private static final Duration HALF_SECOND = Duration.ofMillis(500);
+
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final HubSetup setup;
+
+    private final MemberContext member;
+
+    private final Hosting hosting;
+
+    private final Calling calling;
+
+    private final ChildHost host;
+
+    private final EntityRequests entityRequests;
+
+    private final Entities entities;
+
+    private final MessagePoller messages;
+
+    private final StateMaintenance states;
+
+    private final UndefinedTypes undefinedTypes;
+
+    private final Job conversion;
+
+    /** The jobs that do not end with the member's scheduler. */
+    private final List<Job> watchdogs = new ArrayList<>();
+
+    private final List<DueWork> polls = new ArrayList<>();
+
+    /** Used only by the event loop. */
+    private List<Member> members = List.of();
+
+    private volatile boolean stopped;
+
+    PeriodicWork(HubSetup setup, MemberContext member, Hosting hosting, Calling calling) {
+        this.setup = setup;
+        this.member = member;
+        this.hosting = hosting;
+        this.calling = calling;
+        this.host = hosting.threads().host();
+        this.entityRequests = hosting.entityRequests();
+        this.entities = new Entities(
+                (key) -> hosting.threads().isAlive(key) || member.view().records().find(key).isPresent(),
+                (key) -> calling.calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
+                member.locator()::pollsFor, member.background(), setup.types(), setup.states());
+        this.messages = new MessagePoller(hosting.delivery(), member.locator()::pollsFor);
+        this.states = new StateMaintenance(hosting.threads(), hosting.ranges(), hosting.checkpoints(), setup.types(),
+                setup.cluster()::isMerging,
+                new PassivatedEntityLoss(hosting.registry(), hosting.checkpoints(), setup.types()));
+        this.undefinedTypes = new UndefinedTypes(setup.states().store(), setup.states().entities().clock(),
+                member.view().records(), () -> member.view().knowsAllNodes() ? member.view().members() : List.of(),
+                member.locator()::isUndefined);
+        this.conversion = Job.onDemand(Job.TICK, "convert the ranges", conversion()::convert).orEvery(SECOND);
+    }
+
+    /** Start the jobs that every member has. */
+    synchronized void startCalling() {
+        if (!this.stopped) {
+            VirtualThreadSchedulerTuner.INSTANCE.add(this, this.setup.execution().addCarriers());
+        }
+        watch(Job.every(Job.TICK, "detect pauses", new PauseLog(this.setup.hubId())));
+        this.calling.calls().job().start(this.member.scheduler(), Duration.ZERO);
+        start(this.member.background().job());
+        start(this.calling.notifications().job());
+        if (this.member.view() instanceof WorkerView workers) {
+            start(workers.job());
+        }
+    }
+
+    /** Start the jobs that a worker needs before its first child. */
+    synchronized void startHosting() {
+        ChildTypes types = this.setup.types();
+        watch(Job.every(Job.TICK, "detect deadlocks", this.host.monitor()::checkDeadlocks));
+        watch(Job.every(HALF_SECOND, "detect blocked calls", this.host.monitor()::checkCalls));
+        watch(Job.every(Job.TICK, "detect occupied carrier threads", this.hosting.threads().carrierStarvation()));
+        this.states.open();
+        start(this.states.job());
+        start(this.host.timers().job());
+        if (types.names().stream().anyMatch(types::hasState)) {
+            MapMeasurement maps = new MapMeasurement(this.host.checkpoints(),
+                    () -> this.member.isReady() && !this.setup.cluster().isMerging());
+            start(Job.onDemand(Job.TICK, "measure the state maps", maps::check).orEvery(SECOND).blocking());
+        }
+        start(this.hosting.ranges().job());
+        start(this.conversion);
+        if (this.host.lease().isRequired()) {
+            start(Job.onDemand(Job.TICK, "start the remaining ranges", starter()::startNext).orEvery(SECOND));
+        }
+        start(this.entityRequests.directory().counts().job());
+        startPolling(types);
+    }
+
+    private void startPolling(ChildTypes types) {
+        this.states.passivated().ifPresent((source) -> poll("check the passivated entities", source));
+        this.entities.createAlarmPollers().forEach((source) -> poll("poll the alarms of passivated entities", source));
+        for (String type : types.names()) {
+            Duration retention = types.retention(type);
+            if (retention != null) {
+                poll("apply the retention of entity type '" + type + "'",
+                        this.entities.createRetentionSweep(type, retention, this.calling.calls()));
+            }
+        }
+        DurableStateStore durable = this.setup.states().store().durable();
+        if (durable != null && durable.children() != null) {
+            poll("compare this member with the database", databaseMaintenance(durable));
+        }
+        if (this.setup.states().store().database() != null) {
+            poll("poll the stored messages", this.messages);
+        }
+        poll("search for stored types that no member defines", this.undefinedTypes);
+        poll("resume the entities of stopped ranges", resumer());
+    }
+
+    /** Start the jobs that need the registry. */
+    void startCoordinating(CallerUpdates callers, StallReports stalls) {
+        HubView view = this.member.view();
+        start(callers.job());
+        start(Job.every(StallReports.INTERVAL, "report blocked and stalled children", stalls::report));
+        start(Job.every(HALF_SECOND, "start or remove schedules",
+                new ScheduleReconciler(this.member.self().application(), view::members, view.records(),
+                        this.member.requests(), this.member::isReady)));
+        LoadSampling sampling = view.ownership().distribution().loadSampling();
+        if (sampling != null) {
+            start(Job.every(sampling.interval(), "measure the load",
+                    new LoadMeter(sampling, this::shareOfChildren, view::post)::measure));
+        }
+    }
+
+    /** Wake the jobs that depend on the members, if those have changed. */
+    void observe(List<Member> current) {
+        if (!current.equals(this.members)) {
+            this.members = current;
+            this.conversion.wake();
+            this.hosting.ranges().job().wake();
+            this.entityRequests.directory().counts().job().runWithin(Job.TICK);
+        }
+    }
+
+    private void start(Job job) {
+        job.start(this.member.scheduler());
+    }
+
+    private void watch(Job job) {
+        if (!this.stopped) {
+            this.watchdogs.add(job.start(Scheduler.WATCHDOG));
+        }
+    }
+
+    private void poll(String action, DueWork.Source source) {
+        DueWork poll = new DueWork(action, source, () -> !this.stopped && this.member.isReady());
+        this.polls.add(poll);
+        Job.every(DueWork.INTERVAL, action, poll::run).blocking().start(this.member.scheduler(), DueWork.INTERVAL);
+    }
+
+    /**
+     * Return this member's number of children relative to the average per member, scaled
+     * so that the average is 0.5.
+     */
+    private double shareOfChildren() {
+        double share = (double) this.member.view().records().size() / this.member.view().members().size();
+        return (share == 0) ? 0 : this.hosting.threads().size() / (2 * share);
+    }
+
+    private DatabaseMaintenance databaseMaintenance(DurableStateStore durable) {
+        HubView view = this.member.view();
+        return new DatabaseMaintenance(this.member, this.hosting.registry(), this.host.checkpoints(),
+                new RegistryComparison(durable, view.records(), this.setup.map(), view::post), () -> {
+                    this.states.verifySoon();
+                    this.calling.notifications().renewSoon();
+                });
+    }
+
+    private RangeConversion conversion() {
+        HubView view = this.member.view();
+        return new RangeConversion(this.entityRequests.ranges().rules(), this.host,
+                () -> view.quorum().held() && view.knowsAllNodes(),
+                (keys) -> this.member.requests().stopUnchecked(keys, Ending.BY_HUB),
+                this.entityRequests.reactivation()::request);
+    }
+
+    private RangeResumer resumer() {
+        return new RangeResumer(
+                this.setup.types()
+                    .entityTypes(Object.class)
+                    .stream()
+                    .filter(this.setup.types()::worksUncalled)
+                    .toList(),
+                this.entityRequests.ranges().rules(), this.setup.states().store().memory(),
+                this.member.requests()::activate);
+    }
+
+    private RangeStarter starter() {
+        HubView view = this.member.view();
+        return new RangeStarter(
+                this.setup.types().entityTypes(Object.class), view.records(), () -> this.member.isReady()
+                        && view.settings().usesRanges() && view.knowsAllNodes() && !view.isRedistributing(),
+                this.member.locator()::ownedOf, this.member.requests()::activate);
+    }
+
+    /**
+     * End all jobs. Running polls are not interrupted, because that would close their
+     * database connections.
+     */
+    synchronized void stop() {
+        this.stopped = true;
+        this.member.scheduler().close();
+        this.watchdogs.forEach(Job::cancel);
+        VirtualThreadSchedulerTuner.INSTANCE.remove(this);
+        this.polls.forEach((poll) -> Threads.virtual("processhub-job").start(poll::run));
+        this.states.close();
+    }
+
+    StateMaintenance states() {
+        return this.states;
+    }
+
+    AlarmStatus alarms() {
+        return this.entities.alarms().plus(this.host.timers().alarms());
+    }
+
+    @Nullable String undefinedTypes() {
+        return this.undefinedTypes.problem();
+    }
+
+    MessageStore.Backlog backlog() {
+        return this.messages.backlog();
+    }
+
+}

@@ -1,0 +1,76 @@
+package io.processhub;
+
+import java.sql.Driver;
+import java.sql.DriverManager;
+import java.time.Clock;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Timer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+import javax.sql.DataSource;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.lang.ArchRule;
+import io.processhub.internal.runtime.Scheduler;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+
+/**
+ * What only its owners may do. An owner is a class name, or a package with a final dot.
+ */
+enum Concern {
+
+    SYSTEM_TIME(
+            (target) -> is(target, "nanoTime|currentTimeMillis", System.class)
+                    || is(target, "system.*|tick.+", Clock.class, InstantSource.class)
+                    || target.getFullName()
+                        .matches("java\\.time\\.\\w+\\.now\\((java.time.ZoneId)?\\)|java.util.Date.<init>\\(\\)"),
+            "Time"),
+
+    SCHEDULER(
+            (target) -> is(target, "<init>", Scheduler.class, ScheduledExecutorService.class, Timer.class)
+                    || is(target, "new.*Scheduled.*", Executors.class),
+            "Scheduler", "MemberContext",
+            // Its checks are too many for a member's scheduler, and outlast the member.
+            "DeferredInterrupt",
+            // These begin before the hubs, and can block on Hazelcast or the database.
+            "ClusterRecovery", "TableHeartbeat"),
+
+    // The owners of thread-bound values.
+    THREAD_LOCAL((target) -> is(target, "<init>|withInitial|newInstance", ThreadLocal.class, ScopedValue.class),
+            "internal."),
+
+    // The owners of connections.
+    CONNECTION((target) -> is(target, "getConnection|connect", DataSource.class, DriverManager.class, Driver.class),
+            "internal.", "durability.");
+
+    private final Predicate<AccessTarget> use;
+
+    private final String[] owners;
+
+    Concern(Predicate<AccessTarget> use, String... owners) {
+        this.use = use;
+        this.owners = owners;
+    }
+
+    private static boolean is(AccessTarget target, String names, Class<?>... types) {
+        return Pattern.matches(names, target.getName())
+                && Arrays.stream(types).anyMatch(target.getOwner()::isAssignableTo);
+    }
+
+    ArchRule rule() {
+        String owned = ".*\\.(" + String.join("|", this.owners).replace(".", "\\..*") + ")(\\$.*)?";
+        return noClasses().that()
+            .haveNameNotMatching(owned)
+            .should()
+            .accessTargetWhere(JavaAccess.Predicates.target(DescribedPredicate.describe(name(), this.use)))
+            .as("only its owners use " + name());
+    }
+
+}
