@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 
-import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateOwner;
 import io.processhub.internal.time.Time;
@@ -166,7 +166,7 @@ public final class ExecutionState implements StateOwner {
 
     @Override
     public Runnable delegate(Runnable task) {
-        return ChildThread.delegate(task);
+        return ChildIdentity.delegate(task);
     }
 
     private boolean isLimited() {

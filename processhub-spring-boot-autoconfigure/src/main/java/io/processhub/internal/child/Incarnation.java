@@ -27,9 +27,9 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogText;
 import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
-import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.LocalTask;
@@ -85,7 +85,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     private final ReplyGate gate;
 
-    private final ChildThread main;
+    private final ChildIdentity main;
 
     private final RunningWork work;
 
@@ -128,7 +128,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.host = host;
         this.prewarmedBeans = prewarmedBeans;
         this.lifecycleNotifier = new LifecycleNotifier(host.observer(), host.hubId(), start.spec());
-        this.main = new ChildThread(host.monitor(), key());
+        this.main = new ChildIdentity(host.monitor(), key());
         this.work = host.work().apply(type());
         String name = name();
         this.executionState = new ExecutionState(host.lease(), threads(name).newThread(() -> runMainThread(null)),

@@ -16,7 +16,7 @@ import io.processhub.MemberId;
 import io.processhub.ReceivedMessage;
 import io.processhub.Role;
 import io.processhub.internal.handover.HandoverBinding;
-import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.RunningWork;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.type.ChildTypes;
@@ -194,7 +194,7 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
 
     @Override
     public Optional<ReceivedMessage> message() {
-        return Optional.ofNullable(ChildThread.currentMessage());
+        return Optional.ofNullable(ChildIdentity.currentMessage());
     }
 
     @Override

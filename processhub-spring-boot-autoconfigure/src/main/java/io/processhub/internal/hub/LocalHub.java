@@ -30,8 +30,8 @@ import io.processhub.coordination.HubSettings;
 import io.processhub.internal.call.CallerContext;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.event.HubListener;
+import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildObserver;
-import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.mailbox.GuardedObserver;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.monitor.ExecutionMonitor;
@@ -304,7 +304,7 @@ public final class LocalHub implements Hub {
 
     private <T extends @Nullable Object> CompletableFuture<T> guard(CompletableFuture<T> result,
             Predicate<ChildKey> ending, String operation) {
-        return ChildThread.guard(result, monitor(), ending, operation);
+        return ChildIdentity.guard(result, monitor(), ending, operation);
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
-import io.processhub.internal.mailbox.ChildThread;
+import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.runtime.StartupWait;
 import org.jspecify.annotations.Nullable;
 
@@ -125,7 +125,7 @@ final class RequestGate {
      */
     void requireChanges() {
         requireWorker();
-        if (!this.open && !(this.callable && (this.forwarding || ChildThread.isCurrent()) && !this.view.hasEnded()
+        if (!this.open && !(this.callable && (this.forwarding || ChildIdentity.isCurrent()) && !this.view.hasEnded()
                 && hasRemainingMembers())) {
             throw closed();
         }

@@ -127,7 +127,7 @@ public final class Callee {
                     unit.mayContinueElsewhere();
                 }
                 invoked = true;
-                try (BackgroundScope _ = (call instanceof MessageAttempt) ? ChildThread.beginBackground(unit) : null) {
+                try (BackgroundScope _ = (call instanceof MessageAttempt) ? ChildIdentity.beginBackground(unit) : null) {
                     reply = target.call(this.bean, args);
                 }
             }
@@ -197,7 +197,7 @@ public final class Callee {
             }
             else if (thrown == null) {
                 if (stage != null) {
-                    RunningWork.Piece piece = ChildThread.currentPiece();
+                    RunningWork.Piece piece = ChildIdentity.currentPiece();
                     piece.continueElsewhere(Time.nanos());
                     stage.whenComplete((_, _) -> piece.end());
                 }
@@ -255,7 +255,7 @@ public final class Callee {
     private void awaitReply(MailboxWork call, CompletionStage<?> stage, CallOutcome outcome) {
         // The child may retain its future indefinitely. Capture a token instead of the
         // call, so that the future does not retain the arguments.
-        RunningWork.Piece token = ChildThread.currentPiece();
+        RunningWork.Piece token = ChildIdentity.currentPiece();
         synchronized (this) {
             this.pendingReplies = LazyCollections.with(this.pendingReplies, token, call);
         }

@@ -46,13 +46,13 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private static final int MAX_COMMITTING = 256;
 
-    private final ChildThread main;
+    private final ChildIdentity main;
 
     private final MailboxOwner owner;
 
     private final CallQueue waiting;
 
-    private Map<Thread, ChildThread> running = Collections.emptyMap();
+    private Map<Thread, ChildIdentity> running = Collections.emptyMap();
 
     /**
      * The running calls that only wait for their commit, and so do not hold up the next
@@ -81,7 +81,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      * @param main the thread that creates and runs the bean
      *
      */
-    public ChildMailbox(ChildThread main, MailboxOwner owner) {
+    public ChildMailbox(ChildIdentity main, MailboxOwner owner) {
         this.main = main;
         this.owner = owner;
         this.waiting = new CallQueue(main.monitor());
@@ -202,7 +202,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     private void forward(DeadlockProbe probe) {
         String id = probe.hops().getLast().callId();
         DeadlockProbe.State state = DeadlockProbe.State.RUNNING;
-        List<ChildThread> blockers = new ArrayList<>();
+        List<ChildIdentity> blockers = new ArrayList<>();
         synchronized (this) {
             this.running.values().stream().filter((thread) -> thread.executes(id)).forEach(blockers::add);
             if (blockers.isEmpty() && (this.closed || this.waiting.contains((call) -> call.hasId(id)))) {
@@ -213,7 +213,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
                 }
             }
         }
-        for (ChildThread blocker : blockers) {
+        for (ChildIdentity blocker : blockers) {
             CallDependency awaited = blocker.awaited();
             if (awaited != null) {
                 awaited.probe(probe.arrived(state));
@@ -293,7 +293,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         if (piece == null && !call.isRetried()) {
             return false;
         }
-        ChildThread identity = this.main.forCall(call, this, piece);
+        ChildIdentity identity = this.main.forCall(call, this, piece);
         Thread thread = this.owner.newThread(() -> {
             try {
                 if (piece == null) {

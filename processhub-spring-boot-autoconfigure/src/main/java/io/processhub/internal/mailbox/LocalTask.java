@@ -30,7 +30,7 @@ public record LocalTask(StateBinding.Child child, String method, Map<String, Str
             return null;
         }
         try {
-            try (BackgroundScope _ = ChildThread.beginBackground(unit)) {
+            try (BackgroundScope _ = ChildIdentity.beginBackground(unit)) {
                 this.action.accept(bean);
             }
             unit.flush();

@@ -28,7 +28,7 @@ final class ObservedFuture<T extends @Nullable Object> extends CompletableFuture
          * Called before a thread blocks.
          * @throws CompletionException if the wait could never end
          */
-        void blocking(ChildThread thread, boolean interruptible);
+        void blocking(ChildIdentity thread, boolean interruptible);
 
     }
 
@@ -39,7 +39,7 @@ final class ObservedFuture<T extends @Nullable Object> extends CompletableFuture
 
     @Override
     public T join() {
-        ChildThread thread = begin(false);
+        ChildIdentity thread = begin(false);
         try {
             return super.join();
         }
@@ -50,7 +50,7 @@ final class ObservedFuture<T extends @Nullable Object> extends CompletableFuture
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        ChildThread thread = beginInterruptibly();
+        ChildIdentity thread = beginInterruptibly();
         try {
             return super.get();
         }
@@ -61,7 +61,7 @@ final class ObservedFuture<T extends @Nullable Object> extends CompletableFuture
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        ChildThread thread = beginInterruptibly();
+        ChildIdentity thread = beginInterruptibly();
         try {
             return super.get(timeout, unit);
         }
@@ -70,7 +70,7 @@ final class ObservedFuture<T extends @Nullable Object> extends CompletableFuture
         }
     }
 
-    private @Nullable ChildThread beginInterruptibly() throws ExecutionException {
+    private @Nullable ChildIdentity beginInterruptibly() throws ExecutionException {
         try {
             return begin(true);
         }
@@ -79,15 +79,15 @@ final class ObservedFuture<T extends @Nullable Object> extends CompletableFuture
         }
     }
 
-    private @Nullable ChildThread begin(boolean interruptible) {
-        ChildThread thread = isDone() ? null : ChildThread.current();
+    private @Nullable ChildIdentity begin(boolean interruptible) {
+        ChildIdentity thread = isDone() ? null : ChildIdentity.current();
         if (thread != null) {
             this.observer.blocking(thread, interruptible);
         }
         return thread;
     }
 
-    private static void end(@Nullable ChildThread thread) {
+    private static void end(@Nullable ChildIdentity thread) {
         if (thread != null) {
             thread.endWaiting();
         }

@@ -70,7 +70,7 @@ public final class OutgoingCall {
      * before the call or its future is visible to other threads.
      */
     public void trackIfMadeByChild(CallDependency.Transport transport) {
-        if (ChildThread.current() != null) {
+        if (ChildIdentity.current() != null) {
             CallDependency dependency = new CallDependency(this, transport);
             this.future = dependency.future();
             this.context = dependency.tag(this.context);

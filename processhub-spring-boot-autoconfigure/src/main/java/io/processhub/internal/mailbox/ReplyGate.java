@@ -132,7 +132,7 @@ public final class ReplyGate {
                 : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
         CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(), key != null,
                 call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), message);
-        ChildThread thread = ChildThread.current();
+        ChildIdentity thread = ChildIdentity.current();
         if (this.pipelined && thread != null) {
             unit.pipeline(thread::beginCommitting);
         }

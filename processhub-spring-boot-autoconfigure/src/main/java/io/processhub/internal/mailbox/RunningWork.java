@@ -127,7 +127,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
     public synchronized AutoCloseable beginSection(ChildKey key, BooleanSupplier mayContinue)
             throws InterruptedException {
         Thread thread = Thread.currentThread();
-        if (!ChildThread.isInCall() && !isInSection(thread)) {
+        if (!ChildIdentity.isInCall() && !isInSection(thread)) {
             while (mayContinue.getAsBoolean() && holdsSections()) {
                 wait(100);
             }

@@ -9,8 +9,8 @@ import io.processhub.ChildKey;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildObserver;
-import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.runtime.EventLoops;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.MessageChange;
@@ -60,7 +60,7 @@ public final class MessageSender {
         // A row distinguishes the starts of a child, so that a stop deletes only the
         // timers of its own start.
         StateRow row = (child != null) ? child.row() : null;
-        ChildKey running = (row != null) ? row.key() : (child != null) ? child.key() : ChildThread.currentKey();
+        ChildKey running = (row != null) ? row.key() : (child != null) ? child.key() : ChildIdentity.currentKey();
         String sender = (running != null) ? running.value() : THREAD_PREFIX + Thread.currentThread().threadId();
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)

@@ -73,7 +73,7 @@ public final class StateJournal {
      */
     private boolean unwrittenReceipts;
 
-    private Receipts receipts;
+    private IdempotencyReceipts receipts;
 
     private LongSupplier writeTime = () -> 0;
 
@@ -95,7 +95,7 @@ public final class StateJournal {
 
     private StateJournal(StateEnvelope envelope, @Nullable Duration keyRetention) {
         this.envelope = envelope;
-        this.receipts = new Receipts(this.envelope, keyRetention);
+        this.receipts = new IdempotencyReceipts(this.envelope, keyRetention);
         this.baseline = state();
     }
 

@@ -14,8 +14,8 @@ import io.processhub.MessageReceiver;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildMailbox;
-import io.processhub.internal.mailbox.ChildThread;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.monitor.ExecutionMonitor;
@@ -66,7 +66,7 @@ class MailboxThreadsTest {
     @Test
     void laterCallsAreExecutedAfterMailboxThreadDies() {
         AtomicBoolean scarce = new AtomicBoolean(true);
-        ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
+        ChildMailbox mailbox = new ChildMailbox(new ChildIdentity(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
                 TestStates.stateless(KEY, () -> true, (calls) -> {
                 }, (call) -> {
                     if (scarce.getAndSet(false)) {

@@ -106,7 +106,7 @@ class ChildMailboxTest {
     }
 
     private ChildMailbox open() {
-        ChildMailbox mailbox = new ChildMailbox(new ChildThread(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
+        ChildMailbox mailbox = new ChildMailbox(new ChildIdentity(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
                 TestStates.stateless(KEY, this.active::get, this.incomingCalls::returnCalls, (call) -> null));
         this.here = mailbox;
         return mailbox;

@@ -39,10 +39,10 @@ final class ValueFormats {
 
     private static final Map<Class<?>, ValueFormat<?>> KNOWN = Map.ofEntries(Map.entry(long.class, NUMBER),
             Map.entry(Long.class, NUMBER), Map.entry(int.class, INTEGER), Map.entry(boolean.class, FLAG),
-            Map.entry(double.class, REAL), Map.entry(String.class, TEXT.as((text) -> text, SharedValues::text)),
+            Map.entry(double.class, REAL), Map.entry(String.class, TEXT.as((text) -> text, InternedValues::text)),
             Map.entry(byte[].class, new ValueFormat<byte[]>(WireOutput::bytes, WireInput::bytes, () -> new byte[0])),
             Map.entry(ChildKey.class, TEXT.as(ChildKey::value, ChildKey::new)),
-            Map.entry(MemberId.class, TEXT.as(MemberId::value, SharedValues::memberId)),
+            Map.entry(MemberId.class, TEXT.as(MemberId::value, InternedValues::memberId)),
             Map.entry(Json.class, TEXT.as(Json::text, Json::new)),
             Map.entry(Object.class, TEXT.<Object>as(ValueFormats::json, Json::new).withFastPath(Json.NULL)));
 

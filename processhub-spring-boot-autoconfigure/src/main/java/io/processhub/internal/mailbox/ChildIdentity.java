@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * thread is waiting for. It is either the main thread, which runs the lifecycle callbacks
  * and the {@code run} method, or the thread of one incoming call.
  */
-public final class ChildThread implements ExecutionMonitor.Waiter {
+public final class ChildIdentity implements ExecutionMonitor.Waiter {
 
-    private static final ThreadLocal<@Nullable ChildThread> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable ChildIdentity> CURRENT = new ThreadLocal<>();
 
     /**
      * The number of deadlock checks between two probes. At the start of a wait, probes
@@ -44,18 +44,18 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
     private volatile int checks;
 
     /** Create the object that represents a child's main thread. */
-    public ChildThread(ExecutionMonitor monitor, ChildKey key) {
+    public ChildIdentity(ExecutionMonitor monitor, ChildKey key) {
         this(monitor, key, null);
     }
 
-    private ChildThread(ExecutionMonitor monitor, ChildKey key, @Nullable MailboxWork call) {
+    private ChildIdentity(ExecutionMonitor monitor, ChildKey key, @Nullable MailboxWork call) {
         this.monitor = monitor;
         this.key = key;
         this.call = call;
     }
 
-    ChildThread forCall(MailboxWork call, ChildMailbox mailbox, RunningWork.@Nullable Piece piece) {
-        ChildThread thread = new ChildThread(this.monitor, this.key, call);
+    ChildIdentity forCall(MailboxWork call, ChildMailbox mailbox, RunningWork.@Nullable Piece piece) {
+        ChildIdentity thread = new ChildIdentity(this.monitor, this.key, call);
         thread.piece = piece;
         thread.mailbox = mailbox;
         return thread;
@@ -65,7 +65,7 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
      * Return the instance for the current thread, or {@code null} if the thread does not
      * run a child's code.
      */
-    static @Nullable ChildThread current() {
+    static @Nullable ChildIdentity current() {
         return CURRENT.get();
     }
 
@@ -75,7 +75,7 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
     }
 
     static boolean isInCall() {
-        ChildThread current = current();
+        ChildIdentity current = current();
         return current != null && current.call != null;
     }
 
@@ -89,13 +89,13 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
 
     /** Return the child whose code the current thread runs, if any. */
     public static @Nullable ChildKey currentKey() {
-        ChildThread current = current();
+        ChildIdentity current = current();
         return (current != null) ? current.key : null;
     }
 
     /** Return the message that the current thread is executing, if any. */
     public static @Nullable ReceivedMessage currentMessage() {
-        ChildThread current = current();
+        ChildIdentity current = current();
         return (current != null && current.call instanceof MessageAttempt attempt)
                 ? new ReceivedMessage(attempt.message().id(), attempt.context().get(MessageAttempt.FAILURE)) : null;
     }
@@ -121,7 +121,7 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
     static BackgroundScope beginBackground(UnitOfWork unit) {
         BackgroundScope scope = unit.beginBackground();
         // Without a reserve, the initializer attaches only background work to the pools.
-        Optional.ofNullable(current()).ifPresent(ChildThread::enter);
+        Optional.ofNullable(current()).ifPresent(ChildIdentity::enter);
         return scope;
     }
 
@@ -130,7 +130,7 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
      * thread.
      */
     public static Runnable delegate(Runnable task) {
-        ChildThread waiting = current();
+        ChildIdentity waiting = current();
         return () -> {
             CURRENT.set(waiting);
             task.run();
@@ -202,7 +202,7 @@ public final class ChildThread implements ExecutionMonitor.Waiter {
      */
     public static <T extends @Nullable Object> CompletableFuture<T> guard(CompletableFuture<T> result,
             ExecutionMonitor hub, Predicate<ChildKey> ending, String operation) {
-        ChildThread caller = current();
+        ChildIdentity caller = current();
         if (caller == null || caller.monitor != hub || !ending.test(caller.key)) {
             return result;
         }

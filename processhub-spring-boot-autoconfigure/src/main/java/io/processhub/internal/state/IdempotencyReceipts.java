@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the store has a table of keys, each is also written there once, and the envelope is its
  * cache. This class performs no I/O and reads no clock. It is not thread-safe.
  */
-final class Receipts {
+final class IdempotencyReceipts {
 
     /** Overwrites a key in the table with one that has expired. */
     private static final Receipt REMOVED = new Receipt(0, 0, null);
@@ -33,7 +33,7 @@ final class Receipts {
     /** How many keys have entered the envelope. */
     private long added;
 
-    Receipts(StateEnvelope envelope, @Nullable Duration retention) {
+    IdempotencyReceipts(StateEnvelope envelope, @Nullable Duration retention) {
         this.envelope = envelope;
         this.retention = retention;
         this.added = envelope.receipts().size();
@@ -41,8 +41,8 @@ final class Receipts {
     }
 
     /** Return a copy for another envelope, with the same unwritten keys. */
-    Receipts copy(StateEnvelope other) {
-        Receipts copy = new Receipts(other, this.retention);
+    IdempotencyReceipts copy(StateEnvelope other) {
+        IdempotencyReceipts copy = new IdempotencyReceipts(other, this.retention);
         copy.unwritten = new HashMap<>(this.unwritten);
         return copy;
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * cache has one slot per hash and is not synchronized. A race only creates a duplicate
  * instance.
  */
-final class SharedValues {
+final class InternedValues {
 
     /**
      * The maximum length of an interned string. Longer strings are usually arguments or
@@ -24,7 +24,7 @@ final class SharedValues {
 
     private static final @Nullable MemberId[] MEMBERS = new MemberId[1 << MEMBER_BITS];
 
-    private SharedValues() {
+    private InternedValues() {
     }
 
     static String text(String text) {
