@@ -90,20 +90,22 @@ final class Architecture {
         table.put("runtime", List.of("", "protocol", "registry", "logging"));
         table.put("store", List.of("", "protocol", "runtime"));
         table.put("json", List.of(""));
-        table.put("type", List.of("", "protocol", "runtime", "json"));
+        table.put("monitor", List.of("", "protocol", "runtime"));
+        table.put("chain", List.of("", "runtime", "monitor"));
+        table.put("type", List.of("", "protocol", "runtime", "json", "chain"));
         table.put("state", List.of("", "protocol", "runtime", "store", "json"));
         table.put("event", List.of("", "runtime"));
-        table.put("monitor", List.of("", "protocol", "runtime"));
+
         table.put("transaction", List.of("", "protocol", "runtime", "store", "json", "type", "state"));
         table.put("handover", with(table.get("transaction"), "transaction"));
         table.put("query", with(table.get("transaction"), "handover"));
-        table.put("mailbox", with(table.get("transaction"), "monitor", "transaction"));
+        table.put("mailbox", with(table.get("transaction"), "monitor", "chain", "transaction"));
         table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
         table.put("message", with(table.get("entity"), "entity"));
         table.put("child", with(table.get("mailbox"), "restart", "handover", "mailbox", "entity"));
         table.put("range", with(table.get("child"), "registry", "event", "child"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "transaction", "mailbox"));
-        table.put("source", List.of("", "protocol", "runtime", "type", "event"));
+        table.put("source", List.of("", "protocol", "runtime", "chain", "type", "event"));
         table.put("hub",
                 with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "store", "json", "type", "state",
                         "event", "monitor", "transaction", "mailbox", "entity", "message", "query", "child", "range",
@@ -120,7 +122,7 @@ final class Architecture {
                 "hazelcast.map", "hazelcast.delivery", "hazelcast.recovery"));
         table.put("store.jdbc", List.of("", "protocol", "runtime", "store"));
         table.put("cloud", List.of("", "runtime", "hub"));
-        table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "monitor", "hub"));
+        table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "monitor", "chain", "hub"));
         table.put("metrics", List.of("", "restart", "runtime", "store", "type", "state", "monitor", "mailbox", "entity",
                 "message", "hub", "schedule"));
         table.put("actuate", List.of("", "restart", "runtime", "store", "state", "protocol", "monitor", "mailbox",

@@ -42,9 +42,15 @@ enum Concern {
             // These begin before the hubs, and can block on Hazelcast or the database.
             "ClusterRecovery", "TableHeartbeat"),
 
-    // The owners of thread-bound values.
     THREAD_LOCAL((target) -> is(target, "<init>|withInitial|newInstance", ThreadLocal.class, ScopedValue.class),
-            "internal."),
+            "ThreadContext",
+            // These stay on the application's threads, which must not retain a context.
+            "OpenReads", "UnitOfWork",
+            // Reactor sets this mark around every operator of a transaction.
+            "ReactiveTransactions",
+            // These pass one argument through a method of Spring that has no place for
+            // it.
+            "SpringChildTypes", "ChildListenerMethod"),
 
     // The owners of connections.
     CONNECTION((target) -> is(target, "getConnection|connect", DataSource.class, DriverManager.class, Driver.class),

@@ -19,6 +19,9 @@ import io.processhub.Claim;
 import io.processhub.Handover;
 import io.processhub.Role;
 import io.processhub.RoleAware;
+import io.processhub.internal.chain.CodeOwner;
+import io.processhub.internal.chain.Execution;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.entity.Passivation;
 import io.processhub.internal.entity.TimedChild;
@@ -37,15 +40,14 @@ import io.processhub.internal.mailbox.MailboxOwner;
 import io.processhub.internal.mailbox.MailboxWork;
 import io.processhub.internal.mailbox.ReplyGate;
 import io.processhub.internal.mailbox.RunningWork;
-import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
-import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.Attempts;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.TransactionOwner;
@@ -208,14 +210,20 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public Thread newThread(Runnable call) {
-        return threads(name() + "/call").newThread(() -> {
-            ownTransactions();
-            call.run();
-        });
+        return threads(name() + "/call").newThread(call);
     }
 
-    private void ownTransactions() {
-        TransactionOwner.enter(this.host.checkpoints().store().database(), this.executionState::holdsClaim);
+    @Override
+    public @Nullable TransactionOwner transactionOwner() {
+        TransactionalStore database = this.host.checkpoints().store().database();
+        return (database != null) ? new TransactionOwner(database, this.executionState::holdsClaim) : null;
+    }
+
+    /** Enter the chain for code that does not pass through the mailbox. */
+    private Execution enter(Kind kind, String operation) {
+        return new Execution(kind, new CodeOwner(key(), type(), this.host.monitor(), this.main, transactionOwner()),
+                operation)
+            .begin();
     }
 
     @Override
@@ -286,22 +294,14 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     @Override
-    public CompletableFuture<Boolean> submit(String operation, Consumer<Object> action) {
-        return submit(operation, action, false);
-    }
-
-    @Override
-    public CompletableFuture<Boolean> submitRetried(String operation, Consumer<Object> action) {
-        return submit(operation, action, true);
-    }
-
-    private CompletableFuture<Boolean> submit(String operation, Consumer<Object> action, boolean retried) {
+    public CompletableFuture<Boolean> submit(Kind kind, String operation, boolean retried, Consumer<Object> action) {
         if (!hasActiveRole()) {
             return CompletableFuture.completedFuture(false);
         }
         ChildObserver.ObservedCall sending = this.host.observer().send(this.host.hubId(), key(), operation);
-        LocalTask task = new LocalTask(state().child(), operation, (sending != null) ? sending.context() : Map.of(),
-                action, this::hasActiveRole, retried, new CompletableFuture<>());
+        LocalTask task = new LocalTask(kind, state().child(), operation,
+                (sending != null) ? sending.context() : Map.of(), action, this::hasActiveRole, retried,
+                new CompletableFuture<>());
         if (sending != null) {
             task.executed().thenRun(() -> sending.ending().end(null));
         }
@@ -461,9 +461,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * which otherwise would never restart the child.
      */
     private void runMainThread(ChildTypes.@Nullable Instance detached) {
-        VirtualThreadSchedulerTuner.recordProgress();
-        this.main.enter();
-        ownTransactions();
+        enter(Kind.RUN, "run");
         ExitReason reason = new ExitReason.Failed("the child ended for an unknown reason");
         try {
             reason = execute(detached);
@@ -518,7 +516,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         ExitReason reason = new ExitReason.Stopped();
         try {
             if (instance == null) {
-                try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "its initialization")) {
+                try (Execution _ = enter(Kind.LIFECYCLE, "its initialization")) {
                     instance = create();
                     prepare(instance);
                 }
@@ -603,8 +601,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     private void openRoles(Object bean) {
         if (bean instanceof RoleAware aware) {
             this.roles.open((RoleAware) (role) -> {
-                try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "onRole")) {
-                    ownTransactions();
+                try (Execution _ = enter(Kind.ROLE_CHANGE, "onRole")) {
                     aware.onRole(role);
                 }
             });
@@ -644,7 +641,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             guarded("onDeactivate", lifecycle::onDeactivate);
         }
         if (instance != null) {
-            try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), "its destroy methods")) {
+            try (Execution _ = enter(Kind.LIFECYCLE, "its destroy methods")) {
                 PrewarmedBeans.destroy(key(), instance);
             }
         }
@@ -707,7 +704,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     private void guarded(String step, AutoCloseable action) {
-        try (ExecutionMonitor.Watch _ = this.host.monitor().watch(key(), step)) {
+        try (Execution _ = enter(Kind.LIFECYCLE, step)) {
             action.close();
         }
         catch (Exception | Error ex) {

@@ -9,6 +9,9 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.Handover;
+import io.processhub.internal.chain.CodeOwner;
+import io.processhub.internal.chain.Execution;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.handover.HandoverType;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
@@ -81,7 +84,8 @@ public final class PrewarmedBeans {
 
     private void build(Preparation preparation) {
         ChildKey key = preparation.spec().key();
-        try (ExecutionMonitor.Watch _ = this.monitor.watch(key, "the creation of its bean before a move")) {
+        CodeOwner owner = new CodeOwner(key, preparation.spec().type(), this.monitor, null, null);
+        try (Execution _ = new Execution(Kind.PREWARMING, owner, "the creation of its bean before a move").begin()) {
             ChildSpec customized = this.types.customize(preparation.spec());
             ChildTypes.Instance instance = this.types.create(customized);
             // Introspect the class now, while the child still runs on its previous

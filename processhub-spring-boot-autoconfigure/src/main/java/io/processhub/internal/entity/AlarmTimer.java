@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.AlarmListener;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.mailbox.LocalTask;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.WorkKind;
@@ -86,7 +87,7 @@ public final class AlarmTimer {
 
     private void submit(BackgroundWork.Task slot) {
         try {
-            if (!this.incarnation.submitRetried("onAlarm", (bean) -> deliverInSlot(bean, slot)).join()) {
+            if (!this.incarnation.submit(Kind.ALARM, "onAlarm", true, (bean) -> deliverInSlot(bean, slot)).join()) {
                 slot.release();
                 LockSupport.parkNanos(REJECTED_DELAY);
             }
@@ -132,7 +133,7 @@ public final class AlarmTimer {
      * @return completes when the callback's changes are stored
      */
     public CompletableFuture<Boolean> deliverNow() {
-        return this.incarnation.submit("onAlarm", this::deliver);
+        return this.incarnation.submit(Kind.ALARM, "onAlarm", false, this::deliver);
     }
 
     private void deliver(Object bean) {

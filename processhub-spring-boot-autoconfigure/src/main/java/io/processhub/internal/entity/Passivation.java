@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
@@ -82,7 +83,8 @@ public final class Passivation {
             return false;
         }
         this.requested = true;
-        this.incarnation.submit("passivation", (_) -> passivate(uses)).thenRun(() -> this.requested = false);
+        this.incarnation.submit(Kind.PASSIVATION, "passivation", false, (_) -> passivate(uses))
+            .thenRun(() -> this.requested = false);
         return true;
     }
 
@@ -97,7 +99,7 @@ public final class Passivation {
      */
     public CompletableFuture<Boolean> passivateNow() {
         CompletableFuture<Boolean> attempt = new CompletableFuture<>();
-        this.incarnation.submit("passivation", (_) -> {
+        this.incarnation.submit(Kind.PASSIVATION, "passivation", false, (_) -> {
             try {
                 this.incarnation.state().writeUnsaved();
                 completeIfUnused(this.gate.uses());

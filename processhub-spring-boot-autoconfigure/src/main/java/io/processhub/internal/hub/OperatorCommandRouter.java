@@ -27,18 +27,15 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
 
     private static final Logger log = EscapingLogger.of(OperatorCommandRouter.class);
 
-    /** The name of the operator while an endpoint action runs. */
-    private static final ScopedValue<String> OPERATOR = ScopedValue.newInstance();
-
     /** Run an endpoint action, attributing it to the named operator in the log. */
     static <T> T runAsOperator(String name, Supplier<T> action) {
-        return ScopedValue.where(OPERATOR, name).call(() -> Requester.runAs("operator " + name, action));
+        return new Requester("operator " + name, name).run(action);
     }
 
     /** Log an action and who requested it. */
     static void logRequest(String hubId, String what) {
         log.info("Hub {}: Request to {} from {}", hubId, what,
-                OPERATOR.isBound() ? "endpoint user " + OPERATOR.get() : "the application");
+                Requester.current().map(Requester::operator).map("endpoint user "::concat).orElse("the application"));
     }
 
     /**
@@ -46,7 +43,7 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
      * perform routinely, such as starting a child.
      */
     static void logOperatorRequest(String hubId, String what) {
-        if (OPERATOR.isBound()) {
+        if (Requester.current().map(Requester::operator).isPresent()) {
             logRequest(hubId, what);
         }
     }

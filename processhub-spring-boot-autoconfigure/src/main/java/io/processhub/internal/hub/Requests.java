@@ -277,7 +277,8 @@ final class Requests {
     }
 
     CompletableFuture<StopResult> stop(List<ChildKey> keys) {
-        return stop(keys, Requester.current().map(Ending::stoppedBy).orElse(Ending.BY_APPLICATION));
+        return stop(keys,
+                Requester.current().map(Requester::name).map(Ending::stoppedBy).orElse(Ending.BY_APPLICATION));
     }
 
     CompletableFuture<StopResult> stop(List<ChildKey> keys, Ending ending) {

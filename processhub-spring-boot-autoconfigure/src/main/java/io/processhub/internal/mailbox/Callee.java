@@ -1,7 +1,5 @@
 package io.processhub.internal.mailbox;
 
-import java.lang.annotation.Target;
-import java.lang.reflect.Type;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -13,21 +11,16 @@ import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
-import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.chain.CodeOwner;
 import io.processhub.internal.protocol.LazyCollections;
-import io.processhub.internal.runtime.BackgroundScope;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
-import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
-import io.processhub.internal.type.ReactiveReturnAdapter;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 
 /**
- * Invokes calls on an incarnation's bean and tracks its pending asynchronous replies.
+ * An incarnation's bean, with its pending asynchronous replies and its deferred tasks.
  * This class is thread-safe, and holds no lock while it invokes the bean or a callback.
  */
 public final class Callee {
@@ -70,192 +63,51 @@ public final class Callee {
         return this.methods.isConcurrent();
     }
 
-    /**
-     * Execute work and report its result.
-     * @return the exception that was thrown, or {@code null} if there was none
-     */
-    @Nullable Throwable execute(MailboxWork work) {
-        return switch (work) {
-            case LocalTask task -> run(task);
-            case MessageAttempt message -> invoke(message, this.methods.findStored(message.method()));
-            case IncomingCall call -> execute(call, call.command());
-        };
+    Object bean() {
+        return this.bean;
     }
 
-    private @Nullable Throwable execute(IncomingCall call, @Nullable HubCommand command) {
-        return switch (command) {
-            case null -> invoke(call, this.methods.find(call.method()));
-            case DELETE, MERGE -> invoke(call, null, command);
-            case MAINTAIN -> {
-                this.owner.maintain(call);
-                yield null;
-            }
-            case ACTIVATE, DELIVER -> {
-                if (command == HubCommand.DELIVER) {
-                    this.owner.gate().touch();
-                    this.owner.deliver();
-                }
-                call.reply(new CallResult.Shared(null));
-                yield null;
-            }
-        };
+    ChildMethods methods() {
+        return this.methods;
     }
 
-    private @Nullable Throwable invoke(Invocation call, ChildMethods.@Nullable Target target) {
-        if (target == null) {
-            call.fail(Reason.NOT_SUPPORTED, this.methods.missing(call.method()));
-            return null;
-        }
-        return invoke(call, target, null);
+    MailboxOwner owner() {
+        return this.owner;
     }
 
-    /** Run a method of the bean, or else a command, as one unit of work. */
-    private @Nullable Throwable invoke(Invocation call, ChildMethods.@Nullable Target target,
-            @Nullable HubCommand command) {
-        CallOutcome outcome = this.owner.gate().admit(call, this.methods, target);
-        if (outcome == null) {
-            return null;
-        }
-        UnitOfWork unit = outcome.unit();
-        Object reply = null;
-        CompletionStage<?> stage;
-        boolean invoked = false;
-        try {
-            if (target != null) {
-                @Nullable Object[] args = call.args().values(target.types());
-                if (ChildMethods.isAsync(target.method())) {
-                    unit.mayContinueElsewhere();
-                }
-                invoked = true;
-                try (BackgroundScope _ = (call instanceof MessageAttempt) ? ChildIdentity.beginBackground(unit) : null) {
-                    reply = target.call(this.bean, args);
-                }
-            }
-            else if (command == HubCommand.DELETE) {
-                unit.transaction().delete();
-            }
-            else if (call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
-                this.owner.merge(theirs);
-            }
-            stage = ReactiveReturnAdapter.future(reply, call.timeLeft());
-            unit.flush();
-            if (outcome.message() != null && unit.attempts().wasSkipped()) {
-                // The work may be running elsewhere, so it must be neither repeated nor
-                // forgotten.
-                unit.suspend();
-                throw new IllegalStateException(
-                        "Advice skipped the method or moved it to another thread, so the hub cannot tell whether its work has completed.");
-            }
-        }
-        catch (Throwable ex) {
-            unit.resultCompleted();
-            CallResult failure = failed(outcome, ex, invoked);
-            if (call instanceof MessageAttempt attempt && this.mailbox.isClosed() && this.owner.work().isMoving()) {
-                // The interrupt of a move can surface as any exception.
-                attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
-            }
-            if ((ex instanceof InterruptedException || unit.isWriteFailure(ex)) && !unit.wasDeniedShare(ex)
-                    && call instanceof MessageAttempt attempt) {
-                // Count the attempt, because a message that always hangs must not stay
-                // first in its inbox.
-                attempt.end(MessageAttempt.Verdict.FAILED, FailureText.of(ex));
-            }
-            call.reply(failure);
-            return ex;
-        }
-        finally {
-            Thread.interrupted();
-        }
-        if (stage != null) {
-            awaitReply(call, stage, outcome);
-        }
-        else {
-            unit.resultCompleted();
-            this.owner.reply(call, outcome.returned(reply));
-        }
-        return null;
+    ChildMailbox mailbox() {
+        return this.mailbox;
     }
 
-    private synchronized DeferredTasks deferredTasks() {
+    /** Run work through the chain on the current thread, and report its result. */
+    void execute(MailboxWork work, ChildIdentity identity, RunningWork.Piece piece) {
+        CodeOwner child = new CodeOwner(work.key(), this.owner.gate().child().child().type(), identity.monitor(),
+                identity, this.owner.transactionOwner());
+        switch (work) {
+            case Invocation call -> new CallExecution(call, this, child, piece).run();
+            case LocalTask task -> new TaskExecution(task, this, child, piece).run();
+        }
+    }
+
+    synchronized DeferredTasks deferredTasks() {
         this.deferred = Objects.requireNonNullElseGet(this.deferred, () -> new DeferredTasks(this.mailbox));
         return this.deferred;
     }
 
-    private @Nullable Throwable run(LocalTask task) {
+    /**
+     * Queue a task behind those that wait for a connection, and return whether any do.
+     */
+    boolean queueBehindDeferred(LocalTask task) {
         DeferredTasks earlier = this.deferred;
-        if (earlier != null && !task.isRetried() && earlier.queueBehindOthers(task)) {
-            return null;
-        }
-        StateBinding child = this.owner.gate().child();
-        UnitOfWork unit = child.begin(task.method(), isConcurrent(), null);
-        Throwable thrown = task.run(this.bean, unit);
-        try {
-            CompletionStage<?> stage = unit.continuation();
-            if (thrown == null && unit.hasState() && stage != null) {
-                awaitReply(task, stage, new CallOutcome(unit, this.owner.gate(), task.method(), null, ValueJson.PLAIN,
-                        false, false, null));
-            }
-            else if (thrown == null) {
-                if (stage != null) {
-                    RunningWork.Piece piece = ChildIdentity.currentPiece();
-                    piece.continueElsewhere(Time.nanos());
-                    stage.whenComplete((_, _) -> piece.end());
-                }
-                unit.finish(null);
-            }
-            else {
-                unit.resultCompleted();
-                if (!unit.wasDeniedShare(thrown)) {
-                    child.recordError(task.method(), thrown);
-                }
-                unit.fail(null, false, "");
-            }
-            return thrown;
-        }
-        catch (ChildStateException ex) {
-            CallFailures.log(child.child(), task.method(), ex);
-            return ex;
-        }
-        finally {
-            boolean begun = thrown == null || !unit.wasDeferred(thrown);
-            if (begun || task.isRetried()) {
-                task.executed().complete(begun);
-            }
-            else {
-                deferredTasks().defer(task);
-            }
-        }
+        return earlier != null && !task.isRetried() && earlier.queueBehindOthers(task);
     }
 
-    private CallResult failed(CallOutcome outcome, Throwable thrown, boolean invoked) {
-        if (!invoked && thrown instanceof JacksonException ex) {
-            return outcome.failed(CallResult.Failed.notExecuted(Reason.NOT_SERIALIZABLE,
-                    "the arguments do not match the method's parameters: " + ex.getOriginalMessage()));
-        }
-        if (outcome.unit().wasDeniedShare(thrown)) {
-            return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED, FailureText.withRoot(thrown)));
-        }
-        if (outcome.unit().wasDeniedConnection(thrown)) {
-            CallFailures.log(outcome.unit().child().child(), outcome.method(), thrown);
-            return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED,
-                    "the call was not executed: " + FailureText.withCauses(thrown)));
-        }
-        if (outcome.unit().isWriteFailure(thrown)) {
-            CallFailures.log(outcome.unit().child().child(), outcome.method(), thrown);
-            return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
-                    "the transaction was rolled back: " + thrown.getMessage()));
-        }
-        if (thrown instanceof InterruptedException && this.mailbox.isClosed()) {
-            return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
-                    "the call was interrupted because the child was stopped"));
-        }
-        return outcome.threw(thrown);
-    }
-
-    private void awaitReply(MailboxWork call, CompletionStage<?> stage, CallOutcome outcome) {
-        // The child may retain its future indefinitely. Capture a token instead of the
-        // call, so that the future does not retain the arguments.
-        RunningWork.Piece token = ChildIdentity.currentPiece();
+    /**
+     * Commit what the work has done so far, and the rest when its result is complete.
+     * @param token represents the call, because the child may retain its future
+     * indefinitely and that must not retain the arguments
+     */
+    void awaitReply(MailboxWork call, RunningWork.Piece token, CompletionStage<?> stage, CallOutcome outcome) {
         synchronized (this) {
             this.pendingReplies = LazyCollections.with(this.pendingReplies, token, call);
         }

@@ -1,7 +1,5 @@
 package io.processhub.internal.mailbox;
 
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Predicate;
@@ -10,18 +8,15 @@ import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
 import io.processhub.ReceivedMessage;
 import io.processhub.internal.monitor.ExecutionMonitor;
-import io.processhub.internal.runtime.BackgroundScope;
-import io.processhub.internal.transaction.UnitOfWork;
+import io.processhub.internal.runtime.ThreadContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents a thread that runs a child's code, and tracks the outgoing call that the
- * thread is waiting for. It is either the main thread, which runs the lifecycle callbacks
- * and the {@code run} method, or the thread of one incoming call.
+ * Identifies the child whose code a thread runs, and tracks the outgoing call that the
+ * thread is waiting for. It belongs either to the main thread, which runs the lifecycle
+ * callbacks and the {@code run} method, or to the thread of one incoming call.
  */
-public final class ChildIdentity implements ExecutionMonitor.Waiter {
-
-    private static final ThreadLocal<@Nullable ChildIdentity> CURRENT = new ThreadLocal<>();
+public final class ChildIdentity implements ThreadContext.Identity, ExecutionMonitor.Waiter {
 
     /**
      * The number of deadlock checks between two probes. At the start of a wait, probes
@@ -34,8 +29,6 @@ public final class ChildIdentity implements ExecutionMonitor.Waiter {
     private final ChildKey key;
 
     private final @Nullable MailboxWork call;
-
-    private RunningWork.@Nullable Piece piece;
 
     private volatile @Nullable ChildMailbox mailbox;
 
@@ -54,9 +47,9 @@ public final class ChildIdentity implements ExecutionMonitor.Waiter {
         this.call = call;
     }
 
-    ChildIdentity forCall(MailboxWork call, ChildMailbox mailbox, RunningWork.@Nullable Piece piece) {
+    ChildIdentity forCall(MailboxWork call, ChildMailbox mailbox) {
         ChildIdentity thread = new ChildIdentity(this.monitor, this.key, call);
-        thread.piece = piece;
+
         thread.mailbox = mailbox;
         return thread;
     }
@@ -66,25 +59,12 @@ public final class ChildIdentity implements ExecutionMonitor.Waiter {
      * run a child's code.
      */
     static @Nullable ChildIdentity current() {
-        return CURRENT.get();
-    }
-
-    /** Return the work of the current thread, which must be executing a call. */
-    static RunningWork.Piece currentPiece() {
-        return Objects.requireNonNull(Objects.requireNonNull(current()).piece);
+        return (ChildIdentity) ThreadContext.current().identity();
     }
 
     static boolean isInCall() {
         ChildIdentity current = current();
         return current != null && current.call != null;
-    }
-
-    /** Let the next call begin while this thread's call waits for its commit. */
-    void beginCommitting() {
-        ChildMailbox own = this.mailbox;
-        if (own != null) {
-            own.beginCommitting();
-        }
     }
 
     /** Return the child whose code the current thread runs, if any. */
@@ -106,33 +86,13 @@ public final class ChildIdentity implements ExecutionMonitor.Waiter {
     }
 
     /**
-     * Make this object the result of {@link #current()} on the calling thread. A helper
-     * thread may also call this method, if the child's thread waits for that helper.
-     */
-    public void enter() {
-        CURRENT.set(this);
-        this.monitor.settings().threadInitializer().run();
-    }
-
-    /**
-     * Run the rest of the current thread's unit as background work, until the scope is
-     * closed.
-     */
-    static BackgroundScope beginBackground(UnitOfWork unit) {
-        BackgroundScope scope = unit.beginBackground();
-        // Without a reserve, the initializer attaches only background work to the pools.
-        Optional.ofNullable(current()).ifPresent(ChildIdentity::enter);
-        return scope;
-    }
-
-    /**
-     * Wrap a task for a helper thread, so that it counts as the work of the current
-     * thread.
+     * Wrap a task for a helper thread, so that it has the identity of the current thread.
+     * It receives no other part of the context, because it may outlast the current unit.
      */
     public static Runnable delegate(Runnable task) {
         ChildIdentity waiting = current();
         return () -> {
-            CURRENT.set(waiting);
+            ThreadContext.current().withIdentity(waiting).bind();
             task.run();
         };
     }

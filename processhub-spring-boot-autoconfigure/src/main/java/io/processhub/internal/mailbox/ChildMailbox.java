@@ -15,10 +15,8 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
-import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.time.Time;
-import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -293,19 +291,17 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         if (piece == null && !call.isRetried()) {
             return false;
         }
-        ChildIdentity identity = this.main.forCall(call, this, piece);
+        ChildIdentity identity = this.main.forCall(call, this);
         Thread thread = this.owner.newThread(() -> {
             try {
-                if (piece == null) {
-                    giveBack(List.of(call));
-                    return;
+                if (piece != null) {
+                    opened.execute(call, identity, piece);
                 }
-                piece.runsOn(Thread.currentThread());
-                identity.enter();
-                work(call, opened);
+                else {
+                    giveBack(List.of(call));
+                }
             }
             finally {
-                Optional.ofNullable(piece).ifPresent(RunningWork.Piece::end);
                 ended(Thread.currentThread(), reserved);
             }
         });
@@ -322,8 +318,8 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         return true;
     }
 
-    private void work(MailboxWork call, Callee opened) {
-        VirtualThreadSchedulerTuner.recordProgress();
+    /** Wait until the child is ready, and return whether a call may then be executed. */
+    boolean awaitReadiness(MailboxWork call) {
         try {
             CallStartLatch latch = this.startLatch;
             if (latch != null) {
@@ -337,28 +333,9 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             // Return the queued calls to their callers too, so that they do not overtake
             // this one.
             giveBack(drain(call));
+            return false;
         }
-        else if (!call.isExpired()) {
-            execute(call, opened);
-        }
-    }
-
-    private void execute(MailboxWork call, Callee opened) {
-        String operation = call.method().equals(ChildMethods.RECEIVE) ? "receive" : call.method();
-        try (ExecutionMonitor.Watch _ = this.main.monitor().watch(call.key(), operation, this.owner::restart)) {
-            ChildObserver.EndCallback ending = this.owner.observe(call);
-            Throwable thrown = opened.execute(call);
-            if (ending != null) {
-                ending.end(thrown);
-            }
-        }
-        catch (RuntimeException | Error ex) {
-            log.error("Failed to complete a call to child {}; continuing with the next call.", call.key(), ex);
-            if (call instanceof MessageAttempt attempt) {
-                attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
-            }
-            Optional.ofNullable(UnitOfWork.current()).ifPresent(UnitOfWork::end);
-        }
+        return !call.isExpired();
     }
 
     private synchronized void ended(Thread thread, long reserved) {

@@ -4,6 +4,7 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,15 @@ import org.jspecify.annotations.Nullable;
 public record IncomingCall(MemberId caller, ChildKey key, long number, long round, String method,
         IncomingArguments args, long deadline, CallReplies replies, Map<String, String> context) implements Invocation {
 
-    /** Return what the hub has to do, or {@code null} if the call is for the child. */
+    @Override
+    public Kind kind() {
+        return switch (command()) {
+            case ACTIVATE, DELIVER, MAINTAIN -> Kind.HUB_COMMAND;
+            case null, default -> Kind.CALL;
+        };
+    }
+
+    @Override
     public @Nullable HubCommand command() {
         return HubCommand.of(this.method);
     }

@@ -3,11 +3,17 @@ package io.processhub.internal.mailbox;
 import java.time.Duration;
 
 import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 
 /** Work that names a method and carries its arguments. */
 public sealed interface Invocation extends MailboxWork permits IncomingCall, MessageAttempt {
 
     IncomingArguments args();
+
+    /** Return what the hub has to do, or {@code null} if the work is for the child. */
+    default @Nullable HubCommand command() {
+        return null;
+    }
 
     @Override
     default long size() {

@@ -7,46 +7,20 @@ import java.util.function.Consumer;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
-import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.transaction.StateBinding;
-import io.processhub.internal.transaction.UnitOfWork;
-import org.jspecify.annotations.Nullable;
 
 /**
- * An invocation of an event listener or scheduled method, or a passivation. If the child
- * ends first, the task is dropped rather than executed after the restart.
+ * An alarm, an event listener, a scheduled method or a passivation. If the child ends
+ * first, the task is dropped rather than executed after the restart.
  *
  * @param allowed whether the child has the active role
  * @param executed completes with {@code true} if the action was run, and otherwise with
  * {@code false}
  */
-public record LocalTask(StateBinding.Child child, String method, Map<String, String> context, Consumer<Object> action,
-        BooleanSupplier allowed, boolean isRetried, CompletableFuture<Boolean> executed) implements MailboxWork {
-
-    /** Run the action, and return the exception that it threw or {@code null}. */
-    @Nullable Throwable run(Object bean, UnitOfWork unit) {
-        if (!this.allowed.getAsBoolean()) {
-            drop();
-            return null;
-        }
-        try {
-            try (BackgroundScope _ = ChildIdentity.beginBackground(unit)) {
-                this.action.accept(bean);
-            }
-            unit.flush();
-            return null;
-        }
-        catch (ReportedFailure ex) {
-            return ex.getCause();
-        }
-        catch (Throwable ex) {
-            if (!unit.wasDeferred(ex)) {
-                CallFailures.log(this.child, this.method, ex);
-            }
-            return ex;
-        }
-
-    }
+public record LocalTask(Kind kind, StateBinding.Child child, String method, Map<String, String> context,
+        Consumer<Object> action, BooleanSupplier allowed, boolean isRetried,
+        CompletableFuture<Boolean> executed) implements MailboxWork {
 
     @Override
     public ChildKey key() {

@@ -2,6 +2,7 @@ package io.processhub.internal.mailbox;
 
 import java.util.List;
 
+import io.processhub.internal.transaction.TransactionOwner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,11 @@ public interface MailboxOwner {
     boolean isActive();
 
     void restart();
+
+    /** Return the owner of a call's transactions, or {@code null} without a database. */
+    default @Nullable TransactionOwner transactionOwner() {
+        return null;
+    }
 
     /** Receive calls that are not executed. */
     void returnCalls(List<IncomingCall> calls);

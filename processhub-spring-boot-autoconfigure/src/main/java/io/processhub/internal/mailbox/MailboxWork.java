@@ -4,6 +4,7 @@ import java.util.Map;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.time.Time;
 
 /**
@@ -13,6 +14,8 @@ import io.processhub.internal.time.Time;
 public sealed interface MailboxWork permits Invocation, LocalTask {
 
     ChildKey key();
+
+    Kind kind();
 
     /** Return the ID of the method, or the name of the task. */
     String method();

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.store.StoredMessage;
@@ -73,6 +74,11 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
     @Override
     public ChildKey key() {
         return this.message.receiver();
+    }
+
+    @Override
+    public Kind kind() {
+        return Kind.MESSAGE;
     }
 
     @Override

@@ -112,8 +112,9 @@ public final class ReplyGate {
     /**
      * Begin a call, or return {@code null} if it must not be executed and has received a
      * response.
+     * @param nextCall lets the next call begin while a pipelined one waits for its commit
      */
-    @Nullable CallOutcome admit(Invocation call, ChildMethods methods, ChildMethods.@Nullable Target target) {
+    @Nullable CallOutcome admit(Invocation call, ChildMethods methods, ChildMethods.@Nullable Target target, Runnable nextCall) {
         StateBinding current = child();
         IdempotencyKey key = IdempotencyKey.read(call.context());
         MessageAttempt message = (call instanceof MessageAttempt attempt) ? attempt : null;
@@ -132,9 +133,8 @@ public final class ReplyGate {
                 : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
         CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(), key != null,
                 call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), message);
-        ChildIdentity thread = ChildIdentity.current();
-        if (this.pipelined && thread != null) {
-            unit.pipeline(thread::beginCommitting);
+        if (this.pipelined) {
+            unit.pipeline(nextCall);
         }
         if (message != null) {
             unit.deliversFrom(message.outbox());

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackgroundScope implements AutoCloseable {
 
-    private static final ThreadLocal<@Nullable BackgroundScope> CURRENT = new ThreadLocal<>();
-
     private static final int MAX_CAUSES = 20;
 
     private final String type;
@@ -42,12 +40,12 @@ public final class BackgroundScope implements AutoCloseable {
      */
     public static BackgroundScope open(String type, BooleanSupplier deferrable) {
         BackgroundScope scope = new BackgroundScope(type, deferrable);
-        CURRENT.set(scope);
+        ThreadContext.current().withBackground(scope).bind();
         return scope;
     }
 
     public static @Nullable BackgroundScope current() {
-        return CURRENT.get();
+        return ThreadContext.current().background();
     }
 
     public String type() {
@@ -97,7 +95,7 @@ public final class BackgroundScope implements AutoCloseable {
     @Override
     public void close() {
         this.closed = true;
-        CURRENT.remove();
+        ThreadContext.current().withBackground(null).bind();
     }
 
 }

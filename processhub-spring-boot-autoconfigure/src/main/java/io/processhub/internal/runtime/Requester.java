@@ -3,25 +3,32 @@ package io.processhub.internal.runtime;
 import java.util.Optional;
 import java.util.function.Supplier;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Identifies on whose behalf the current thread makes requests to a hub, so that a stop
- * can be attributed.
+ * Identifies on whose behalf a thread makes requests to a hub, so that the log and a
+ * child's ending can name it.
+ *
+ * @param name a description such as {@code source tenants}
+ * @param operator the user of the endpoint, if the requester is one
  */
-public final class Requester {
+public record Requester(String name, @Nullable String operator) {
 
-    private static final ScopedValue<String> CURRENT = ScopedValue.newInstance();
-
-    private Requester() {
-    }
-
-    /** Run an action on behalf of a requester such as {@code source tenants}. */
-    public static <T> T runAs(String requester, Supplier<T> action) {
-        return ScopedValue.where(CURRENT, requester).call(action::get);
+    /** Run an action on behalf of this requester. */
+    public <T> T run(Supplier<T> action) {
+        Requester outer = ThreadContext.current().requester();
+        ThreadContext.current().withRequester(this).bind();
+        try {
+            return action.get();
+        }
+        finally {
+            ThreadContext.current().withRequester(outer).bind();
+        }
     }
 
     /** Return the current requester, or empty if it is the application itself. */
-    public static Optional<String> current() {
-        return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
+    public static Optional<Requester> current() {
+        return Optional.ofNullable(ThreadContext.current().requester());
     }
 
 }

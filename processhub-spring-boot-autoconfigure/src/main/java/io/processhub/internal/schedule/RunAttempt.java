@@ -7,8 +7,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 import io.processhub.ScheduledRun;
+import io.processhub.internal.chain.CodeOwner;
+import io.processhub.internal.chain.Execution;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.runtime.BackgroundScope;
-import io.processhub.internal.runtime.ConnectionReserve;
 
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -17,7 +19,7 @@ import org.springframework.core.annotation.MergedAnnotations;
  * One invocation of a scheduled method, as background work. If the method's own
  * transaction gets no connection, the method has not begun, and can be invoked again.
  */
-final class RunAttempt {
+final class RunAttempt extends Execution {
 
     private static final List<String> TRANSACTIONAL = List
         .of("org.springframework.transaction.annotation.Transactional", "jakarta.transaction.Transactional");
@@ -41,14 +43,13 @@ final class RunAttempt {
 
     }
 
-    RunAttempt(Schedule schedule) {
+    RunAttempt(Schedule schedule, CodeOwner owner) {
+        super(Kind.HUB_SCHEDULED_ATTEMPT, owner, schedule.name());
         this.schedule = schedule;
     }
 
     Result invoke(BeanFactory beans, ScheduledRun run, BooleanSupplier active) throws Throwable {
-        BackgroundScope scope = BackgroundScope.open(this.schedule.childId(), this::onConnectionRequest);
-        try (scope) {
-            beans.getBeanProvider(ConnectionReserve.class).ifUnique((pools) -> pools.attach(null));
+        try (Execution _ = begin()) {
             this.schedule.invoke(beans, run);
             return Result.RETURNED;
         }
@@ -60,14 +61,17 @@ final class RunAttempt {
             if (!active.getAsBoolean()) {
                 return Result.NOT_BEGUN;
             }
-            if (scope.isDenial(ex)) {
+            BackgroundScope scope = background();
+            if (scope != null && scope.isDenial(ex)) {
                 return Result.DEFERRED;
             }
             throw ex;
         }
     }
 
-    private boolean onConnectionRequest() {
+    /** Called for each request of a connection. */
+    @Override
+    protected boolean isDeferrable() {
         Method method = this.schedule.method();
         this.beforeMethod = this.connections++ == 0
                 && Stream.<AnnotatedElement>of(method, method.getDeclaringClass())

@@ -13,9 +13,9 @@ import io.processhub.Handover;
 import io.processhub.MessageReceiver;
 import io.processhub.Role;
 import io.processhub.ScheduledRun;
+import io.processhub.internal.chain.Execution;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
 import io.processhub.internal.schedule.ScheduleState.Run;
 import io.processhub.internal.time.Time;
@@ -161,10 +161,11 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         long begin = Time.nanos();
         String error = null;
         CurrentRun current = new CurrentRun(this.schedule.name(), run.scheduledTime(), child, new AtomicBoolean());
-        try (ExecutionMonitor.Watch _ = this.stats.watch(run)) {
+        try (Execution _ = this.stats.begin(run)) {
             RunAttempt.Result result;
             do {
-                result = new RunAttempt(this.schedule).invoke(this.beans, current, child::isActive);
+                result = new RunAttempt(this.schedule, this.stats.codeOwner()).invoke(this.beans, current,
+                        child::isActive);
             }
             while (result == RunAttempt.Result.DEFERRED);
             if (result == RunAttempt.Result.NOT_BEGUN) {

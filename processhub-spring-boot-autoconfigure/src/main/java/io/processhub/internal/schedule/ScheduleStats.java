@@ -12,6 +12,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
+import io.processhub.internal.chain.CodeOwner;
+import io.processhub.internal.chain.Execution;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.protocol.ScheduleKeys;
@@ -73,12 +76,24 @@ public final class ScheduleStats {
     }
 
     /**
-     * Report the current thread's run if it takes twice as long as any that this member
-     * knows of. A schedule whose runs are always long is therefore reported only once.
+     * Enter the chain for a run, which is reported if it takes twice as long as any that
+     * this member knows of. A schedule whose runs are always long is therefore reported
+     * only once.
      */
-    ExecutionMonitor.Watch watch(Run run) {
-        return this.hub.monitor()
-            .watch(key(), "its run for " + run.scheduledTime(), Duration.ofNanos(2 * this.longestNanos.get()));
+    Execution begin(Run run) {
+        Duration expected = Duration.ofNanos(2 * this.longestNanos.get());
+        return new Execution(Kind.HUB_SCHEDULED, codeOwner(), "its run for " + run.scheduledTime()) {
+
+            @Override
+            protected ExecutionMonitor.Watch watch() {
+                return owner().monitor().watch(key(), operation(), expected);
+            }
+
+        }.begin();
+    }
+
+    CodeOwner codeOwner() {
+        return new CodeOwner(key(), key().value(), this.hub.monitor(), null, null);
     }
 
     /** Count an exception of a run, and return whether it should be logged in full. */

@@ -32,6 +32,8 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StartOptions;
+import io.processhub.internal.chain.Execution;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.runtime.Requester;
@@ -256,7 +258,11 @@ final class SourceLoop {
      * Interrupting a virtual thread also closes the socket on which it is blocked.
      */
     private SourceSnapshot readSource() throws Exception {
-        FutureTask<SourceSnapshot> poll = new FutureTask<>(() -> SourceSnapshot.of(this.name, this.source, this.types));
+        FutureTask<SourceSnapshot> poll = new FutureTask<>(() -> {
+            try (Execution _ = new Execution(Kind.SOURCE, null, this.name).begin()) {
+                return SourceSnapshot.of(this.name, this.source, this.types);
+            }
+        });
         long begin = Time.nanos();
         Thread reader = Threads.virtual("processhub-source-" + this.name + "-poll").start(poll);
         Duration timeout = this.settings.timeout().multipliedBy(this.timeoutFactor);
@@ -412,7 +418,7 @@ final class SourceLoop {
 
     private int stop(List<ChildKey> keys, List<ChildError> errors) throws InterruptedException {
         return inBatches(keys.stream().map(ChildKey::value).toList(),
-                (ids) -> Requester.runAs(Ending.SOURCE_PREFIX + this.name, () -> this.operations.stopAll(ids)),
+                (ids) -> new Requester(Ending.SOURCE_PREFIX + this.name, null).run(() -> this.operations.stopAll(ids)),
                 (result) -> {
                     result.errors()
                         .stream()

@@ -20,19 +20,17 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class ThreadTransactions {
 
-    private static final ThreadLocal<@Nullable Frame> INNERMOST = new ThreadLocal<>();
-
     private ThreadTransactions() {
     }
 
     static void beforeBegin(TransactionExecution transaction) {
         if (transaction.isNewTransaction()) {
-            INNERMOST.set(new Frame(transaction, innermost()));
+            TransactionBindings.change((bound) -> bound.frame = new Frame(transaction, innermost()));
         }
     }
 
     static void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
-        Frame frame = INNERMOST.get();
+        Frame frame = TransactionBindings.current().frame;
         if (failure != null) {
             afterEnd(transaction);
         }
@@ -46,14 +44,15 @@ public final class ThreadTransactions {
 
     static void afterEnd(TransactionExecution transaction) {
         Frame frame = innermost();
-        INNERMOST.set((frame != null && frame.transaction == transaction) ? frame.outer : frame);
+        TransactionBindings
+            .change((bound) -> bound.frame = (frame != null && frame.transaction == transaction) ? frame.outer : frame);
     }
 
     /**
      * Skips completed transactions, because Spring does not report every failed commit.
      */
     private static @Nullable Frame innermost() {
-        Frame frame = INNERMOST.get();
+        Frame frame = TransactionBindings.current().frame;
         while (frame != null && frame.transaction.isCompleted()) {
             frame = frame.outer;
         }
@@ -110,7 +109,7 @@ public final class ThreadTransactions {
         return frame != null && frame.isCurrent() && frame.ended;
     }
 
-    private static final class Frame implements TransactionSynchronization {
+    static final class Frame implements TransactionSynchronization {
 
         private final TransactionExecution transaction;
 

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.TransactionalStore.SharedTransaction;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +46,6 @@ final class TransactionConnection implements TransactionSynchronization {
     /** The methods of a connection that precede any statement. */
     private static final Set<String> FIRST_USE = Set.of("createStatement", "prepareStatement", "prepareCall",
             "setSavepoint", "unwrap", "getTargetConnection");
-
-    private static final ThreadLocal<@Nullable TransactionConnection> TIMED_OUT = new ThreadLocal<>();
 
     private final TransactionalStore database;
 
@@ -92,8 +91,8 @@ final class TransactionConnection implements TransactionSynchronization {
      * @return whether it is protected
      */
     static boolean protect(@Nullable TransactionExecution execution) {
-        TransactionOwner owner = TransactionOwner.current();
-        if (owner == null || execution == null || !TransactionParticipant.isTransactionActive()) {
+        if (!(ThreadContext.current().owner() instanceof TransactionOwner owner) || execution == null
+                || !TransactionParticipant.isTransactionActive()) {
             return false;
         }
         try {
@@ -272,7 +271,7 @@ final class TransactionConnection implements TransactionSynchronization {
         release();
         if (status != STATUS_COMMITTED && this.exceededTimeout != null) {
             log.warn("{}", this.exceededTimeout);
-            TIMED_OUT.set(this);
+            TransactionBindings.change((bound) -> bound.timedOut = this);
         }
     }
 
@@ -289,9 +288,9 @@ final class TransactionConnection implements TransactionSynchronization {
      * Spring reports only a failed rollback.
      */
     static void reportTimeout(TransactionExecution execution, @Nullable Throwable failure) {
-        TransactionConnection ended = TIMED_OUT.get();
+        TransactionConnection ended = TransactionBindings.current().timedOut;
         if (ended != null && ended.execution == execution) {
-            TIMED_OUT.remove();
+            TransactionBindings.change((bound) -> bound.timedOut = null);
             RuntimeException timeout = new TransactionTimedOutException(String.valueOf(ended.exceededTimeout));
             Optional.ofNullable(failure).ifPresent(timeout::addSuppressed);
             throw timeout;

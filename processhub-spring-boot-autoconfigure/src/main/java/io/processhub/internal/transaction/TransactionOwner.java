@@ -2,8 +2,8 @@ package io.processhub.internal.transaction;
 
 import java.util.function.BooleanSupplier;
 
+import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.store.TransactionalStore;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The instance of a child whose code a thread runs. The database ends that thread's
@@ -12,21 +12,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param holdsClaim whether the instance may still hold locks; may block
  */
-public record TransactionOwner(TransactionalStore database, BooleanSupplier holdsClaim) {
-
-    private static final ThreadLocal<@Nullable TransactionOwner> CURRENT = new ThreadLocal<>();
-
-    /**
-     * Attribute the current thread's transactions to an instance until the thread ends.
-     */
-    public static void enter(@Nullable TransactionalStore database, BooleanSupplier holdsClaim) {
-        if (database != null) {
-            CURRENT.set(new TransactionOwner(database, holdsClaim));
-        }
-    }
-
-    static @Nullable TransactionOwner current() {
-        return CURRENT.get();
-    }
+public record TransactionOwner(TransactionalStore database, BooleanSupplier holdsClaim) implements ThreadContext.Owner {
 
 }

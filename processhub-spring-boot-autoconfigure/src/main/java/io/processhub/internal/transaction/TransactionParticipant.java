@@ -28,9 +28,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
      */
     public static final String OTHER_DATABASE = "it is not a JDBC or JPA transaction on the hub's database. Use a transaction manager whose DataSource reaches the same server and database as the hub's (not a replica or a copy), or make the change outside the transaction";
 
-    private static final ThreadLocal<@Nullable TransactionParticipant> INNERMOST = new ThreadLocal<>();
-
-    private final @Nullable TransactionParticipant outer = INNERMOST.get();
+    private final @Nullable TransactionParticipant outer = TransactionBindings.current().participant;
 
     private final UnitOfWork unit;
 
@@ -100,7 +98,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
                 .vetoOnFailure(() -> new TransactionConnection(database, participant.resources, execution).watch());
         }
         TransactionSynchronizationManager.registerSynchronization(participant);
-        INNERMOST.set(participant);
+        TransactionBindings.change((bound) -> bound.participant = participant);
     }
 
     private void vetoOnFailure(Runnable step) {
@@ -114,7 +112,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
 
     /** Return the participant of the current unit's scope. */
     static TransactionParticipant innermost() {
-        return Objects.requireNonNull(INNERMOST.get());
+        return Objects.requireNonNull(TransactionBindings.current().participant);
     }
 
     /**
@@ -206,7 +204,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
      * have run.
      */
     static void committing(TransactionExecution execution) {
-        TransactionParticipant participant = INNERMOST.get();
+        TransactionParticipant participant = TransactionBindings.current().participant;
         if (participant != null && participant.execution == execution) {
             if (participant.connection != null) {
                 participant.connection.flushJpa();
@@ -262,7 +260,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
             return;
         }
         this.ended = true;
-        INNERMOST.set(this.outer);
+        TransactionBindings.change((bound) -> bound.participant = this.outer);
         try {
             if (committed) {
                 this.unit.transaction().scopeCommitted(this.readOnly);

@@ -43,12 +43,10 @@ public class UnitOfWork {
     private static final boolean HAS_TRANSACTIONS = ClassUtils
         .isPresent("org.springframework.transaction.TransactionExecution", UnitOfWork.class.getClassLoader());
 
-    private static final ThreadLocal<@Nullable UnitOfWork> CURRENT = new ThreadLocal<>();
-
-    /** The child whose {@code run} method or lifecycle callback a thread is executing. */
-    private static final ThreadLocal<@Nullable Supplier<StateBinding>> MAIN = new ThreadLocal<>();
-
-    /** When each thread last committed outside a unit. */
+    /**
+     * When each thread last committed outside a unit. It stays on the application's
+     * threads, so it is not part of the {@link ThreadContext}.
+     */
     private static final ThreadLocal<@Nullable Long> LAST_COMMIT = new ThreadLocal<>();
 
     private static final int MAX_MESSAGES = 10_000;
@@ -103,12 +101,12 @@ public class UnitOfWork {
     }
 
     public final UnitOfWork bind() {
-        CURRENT.set(this);
+        TransactionBindings.change((bound) -> bound.unit = this);
         return this;
     }
 
     public static @Nullable UnitOfWork current() {
-        return CURRENT.get();
+        return TransactionBindings.current().unit;
     }
 
     /**
@@ -116,11 +114,11 @@ public class UnitOfWork {
      * child is null.
      */
     public static void setMainThreadOf(@Nullable Supplier<StateBinding> child) {
-        MAIN.set(child);
+        TransactionBindings.change((bound) -> bound.mainThreadOf = child);
     }
 
     static boolean isMainThreadOf(StateBinding child) {
-        Supplier<StateBinding> main = MAIN.get();
+        Supplier<StateBinding> main = TransactionBindings.current().mainThreadOf;
         return main != null && main.get() == child;
     }
 
@@ -129,8 +127,8 @@ public class UnitOfWork {
      * its transactions.
      */
     public static @Nullable StateBinding currentChild() {
-        UnitOfWork unit = CURRENT.get();
-        Supplier<StateBinding> main = (unit == null) ? MAIN.get() : null;
+        UnitOfWork unit = current();
+        Supplier<StateBinding> main = (unit == null) ? TransactionBindings.current().mainThreadOf : null;
         return (unit != null) ? unit.child
                 : (main != null && main.get() instanceof TransactionalState state) ? state : null;
     }
@@ -140,7 +138,7 @@ public class UnitOfWork {
      * then completes.
      */
     public static void committedOnThisThread() {
-        if (CURRENT.get() == null) {
+        if (current() == null) {
             LAST_COMMIT.set(Time.nanos());
         }
     }
@@ -159,7 +157,7 @@ public class UnitOfWork {
 
     /** Run an action in the current unit of a child, or in a new one. */
     public static <T extends @Nullable Object> T within(StateBinding child, Function<UnitOfWork, T> action) {
-        UnitOfWork current = CURRENT.get();
+        UnitOfWork current = current();
         UnitOfWork unit = (current != null && current.child == child) ? current : new UnitOfWork(child, null);
         if (isInSpringTransaction()) {
             if (current != null && unit != current) {
@@ -178,7 +176,7 @@ public class UnitOfWork {
         }
         finally {
             unit.end();
-            CURRENT.set(current);
+            TransactionBindings.change((bound) -> bound.unit = current);
         }
     }
 
@@ -213,7 +211,7 @@ public class UnitOfWork {
      * of this entity.
      */
     public static boolean deleteWithCurrent(String hubId, ChildKey key) {
-        UnitOfWork unit = CURRENT.get();
+        UnitOfWork unit = current();
         if (unit == null || !unit.isCall() || !unit.child.key().equals(key)
                 || !unit.child.child().hubId().equals(hubId)) {
             return false;
@@ -227,7 +225,7 @@ public class UnitOfWork {
      * @throws ChildStateException if it is not
      */
     public static void requireCommitted() {
-        UnitOfWork unit = CURRENT.get();
+        UnitOfWork unit = current();
         if (unit != null && !unit.child.awaitEarlierCommits()) {
             throw new ChildStateException(unit.child.key(), "the commit of an earlier call was not confirmed", null);
         }
@@ -270,6 +268,13 @@ public class UnitOfWork {
         if (this.copy != null) {
             this.copy.lock();
         }
+    }
+
+    /**
+     * Set the scope that limits the connections of this unit's method, if there is one.
+     */
+    public final void runsIn(@Nullable BackgroundScope scope) {
+        this.background = scope;
     }
 
     /** Set the hub whose message this call consumes. */
@@ -339,12 +344,6 @@ public class UnitOfWork {
     public final boolean wasDeniedConnection(Throwable thrown) {
         return isFenced() && this.attempts.wasSkipped() && HAS_TRANSACTIONS
                 && TransactionParticipant.failedToBegin(thrown);
-    }
-
-    /** Limit the connections that the current thread holds until the scope is closed. */
-    public final BackgroundScope beginBackground() {
-        this.background = BackgroundScope.open(this.child.child().type(), this.attempts::wasSkipped);
-        return this.background;
     }
 
     /**
@@ -591,8 +590,8 @@ public class UnitOfWork {
         if (this.copy != null && (isCall() || !this.ended.isDone())) {
             this.copy.unlock();
         }
-        if (CURRENT.get() == this) {
-            CURRENT.remove();
+        if (current() == this) {
+            TransactionBindings.change((bound) -> bound.unit = null);
         }
         this.ended.complete(!this.undone && !this.child.isAbandoned());
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
 import io.processhub.HubProcess;
+import io.processhub.internal.chain.Kind;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
@@ -167,7 +168,7 @@ public final class ChildEventListeners implements EventListenerFactory, Ordered,
 
         /** Queue a task for each running child whose bean is of exactly this class. */
         void deliver(Class<?> type, String operation, BiConsumer<Object, ChildInbox> task) {
-            this.inboxes.forEach((inbox) -> inbox.submit(operation, (bean) -> {
+            this.inboxes.forEach((inbox) -> inbox.submit(Kind.LISTENER, operation, false, (bean) -> {
                 if (ClassUtils.getUserClass(AopUtils.getTargetClass(bean)) == type) {
                     task.accept(bean, inbox);
                 }

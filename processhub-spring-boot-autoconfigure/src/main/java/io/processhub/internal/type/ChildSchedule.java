@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
 
@@ -61,7 +62,7 @@ final class ChildSchedule {
             for (Instant due = trigger.nextExecution(history); due != null; due = trigger.nextExecution(history)) {
                 Thread.sleep(Duration.between(Time.now(), due));
                 Instant started = Time.now();
-                while (!this.inbox.submitRetried(operation, (_) -> task.getRunnable().run()).get()) {
+                while (!this.inbox.submit(Kind.SCHEDULED, operation, true, (_) -> task.getRunnable().run()).get()) {
                     awaitRetry();
                     // Do not catch up on executions that were missed in the meantime.
                     due = Time.now();

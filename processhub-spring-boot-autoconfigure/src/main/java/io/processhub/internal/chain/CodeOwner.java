@@ -1,0 +1,19 @@
+package io.processhub.internal.chain;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.runtime.ThreadContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The child whose code an {@link Execution} runs.
+ *
+ * @param type the child's type, or whatever else has one share of the connections
+ * @param identity the value for {@link Step#IDENTITY}
+ * @param transactions the value for {@link Step#TRANSACTION_OWNER}, or {@code null} if
+ * the hub has no database
+ */
+public record CodeOwner(ChildKey key, String type, ExecutionMonitor monitor, ThreadContext.@Nullable Identity identity,
+        ThreadContext.@Nullable Owner transactions) {
+
+}

@@ -1,0 +1,122 @@
+package io.processhub.internal.chain;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.runtime.BackgroundScope;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One invocation of application code within the steps of its {@link Kind}. The code runs
+ * between {@link #begin()} and {@link #close()}, on the same thread.
+ */
+public class Execution implements AutoCloseable {
+
+    private final Kind kind;
+
+    private final @Nullable CodeOwner owner;
+
+    private final String operation;
+
+    private final Deque<Runnable> exits = new ArrayDeque<>(5);
+
+    private boolean skipped;
+
+    private @Nullable BackgroundScope background;
+
+    /**
+     * Create an execution that has not begun.
+     * @param operation names the code in reports
+     */
+    public Execution(Kind kind, @Nullable CodeOwner owner, String operation) {
+        this.kind = kind;
+        this.owner = owner;
+        this.operation = operation;
+    }
+
+    /** Enter the steps, for use in a try-with-resources statement. */
+    public final Execution begin() {
+        try {
+            enterSteps();
+            return this;
+        }
+        catch (RuntimeException | Error ex) {
+            close();
+            throw ex;
+        }
+    }
+
+    /** Enter the steps, and return {@code false} if one of them has skipped the code. */
+    protected final boolean enterSteps() {
+        for (Step step : this.kind.steps()) {
+            step.enter(this);
+            if (this.skipped) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Leave the steps in reverse order, even if some of them throw. */
+    @Override
+    public final void close() {
+        Runnable exit = this.exits.poll();
+        if (exit != null) {
+            try {
+                exit.run();
+            }
+            finally {
+                close();
+            }
+        }
+    }
+
+    /** Register what the current step does after the code. */
+    protected final void onExit(Runnable exit) {
+        this.exits.push(exit);
+    }
+
+    /**
+     * Run neither the later steps nor the code. Only work in a mailbox can be skipped.
+     */
+    protected final void skip() {
+        this.skipped = true;
+    }
+
+    protected final CodeOwner owner() {
+        return Objects.requireNonNull(this.owner);
+    }
+
+    protected final String operation() {
+        return this.operation;
+    }
+
+    final Step.Queued queued() {
+        return (Step.Queued) this;
+    }
+
+    /** Begin the watch of {@link Step#HANG_DETECTION}. */
+    protected ExecutionMonitor.Watch watch() {
+        return owner().monitor().watch(owner().key(), this.operation);
+    }
+
+    final BackgroundScope openBackground() {
+        this.background = BackgroundScope.open(owner().type(), this::isDeferrable);
+        return this.background;
+    }
+
+    /** Return the scope of {@link Step#CONNECTION_BUDGET}, if that step was entered. */
+    protected final @Nullable BackgroundScope background() {
+        return this.background;
+    }
+
+    /**
+     * Return whether the code has not begun, and is repeated if it gets no connection.
+     */
+    protected boolean isDeferrable() {
+        return false;
+    }
+
+}

@@ -1,0 +1,167 @@
+package io.processhub.internal.mailbox;
+
+import java.lang.reflect.Type;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+
+import io.processhub.ChildCallException.Reason;
+import io.processhub.internal.chain.CodeOwner;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.ReactiveReturnAdapter;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+/** Executes a call, a stored message or a {@link HubCommand}, and replies to it. */
+final class CallExecution extends MailboxExecution {
+
+    private final Invocation call;
+
+    /** The method, or {@code null} for a command. */
+    private ChildMethods.@Nullable Target target;
+
+    private @Nullable Object[] args = {};
+
+    private boolean invoked;
+
+    private @Nullable Object reply;
+
+    CallExecution(Invocation call, Callee callee, CodeOwner owner, RunningWork.Piece piece) {
+        super(call, callee, owner, piece);
+        this.call = call;
+    }
+
+    @Override
+    public void beginUnit() {
+        ChildMethods methods = this.callee.methods();
+        String method = this.call.method();
+        if (this.call.command() == null) {
+            this.target = (this.call instanceof MessageAttempt) ? methods.findStored(method) : methods.find(method);
+            if (this.target == null) {
+                this.call.fail(Reason.NOT_SUPPORTED, methods.missing(method));
+                skip();
+                return;
+            }
+        }
+        CallOutcome outcome = this.callee.owner()
+            .gate()
+            .admit(this.call, methods, this.target, this.callee.mailbox()::beginCommitting);
+        if (outcome == null) {
+            skip();
+            return;
+        }
+        began(outcome.unit(), () -> commit(outcome));
+        if (this.target != null) {
+            this.args = this.call.args().values(this.target.types());
+            if (ChildMethods.isAsync(this.target.method())) {
+                unit().mayContinueElsewhere();
+            }
+            this.invoked = true;
+        }
+    }
+
+    @Override
+    void invoke() throws Throwable {
+        MailboxOwner child = this.callee.owner();
+        switch (this.call.command()) {
+            case null -> this.reply = Objects.requireNonNull(this.target).call(this.callee.bean(), this.args);
+            case DELETE -> unit().transaction().delete();
+            case MERGE -> {
+                if (this.call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
+                    child.merge(theirs);
+                }
+            }
+            case MAINTAIN -> child.maintain((IncomingCall) this.call);
+            case ACTIVATE -> this.call.reply(new CallResult.Shared(null));
+            case DELIVER -> {
+                child.gate().touch();
+                child.deliver();
+                this.call.reply(new CallResult.Shared(null));
+            }
+        }
+    }
+
+    /** Commit the unit or drop its changes, and reply. */
+    private void commit(CallOutcome outcome) {
+        CompletionStage<?> stage = null;
+        try {
+            stage = (this.failure == null) ? prepareCommit() : null;
+        }
+        catch (Throwable ex) {
+            this.failure = ex;
+        }
+        if (this.failure != null) {
+            fail(outcome, this.failure);
+            return;
+        }
+        Thread.interrupted();
+        if (stage != null) {
+            this.callee.awaitReply(this.call, this.piece, stage, outcome);
+        }
+        else {
+            unit().resultCompleted();
+            this.callee.owner().reply(this.call, outcome.returned(this.reply));
+        }
+    }
+
+    /**
+     * Record the method's last changes, and return its result if that is asynchronous.
+     */
+    private @Nullable CompletionStage<?> prepareCommit() {
+        CompletionStage<?> stage = ReactiveReturnAdapter.future(this.reply, this.call.timeLeft());
+        unit().flush();
+        if (this.call instanceof MessageAttempt && unit().attempts().wasSkipped()) {
+            // The work may be running elsewhere, so it must be neither repeated nor
+            // forgotten.
+            unit().suspend();
+            throw new IllegalStateException(
+                    "Advice skipped the method or moved it to another thread, so the hub cannot tell whether its work has completed.");
+        }
+        return stage;
+    }
+
+    private void fail(CallOutcome outcome, Throwable thrown) {
+        unit().resultCompleted();
+        CallResult result = resultOf(outcome, thrown);
+        if (this.call instanceof MessageAttempt attempt) {
+            if (this.callee.mailbox().isClosed() && this.callee.owner().work().isMoving()) {
+                // The interrupt of a move can surface as any exception.
+                attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
+            }
+            if ((thrown instanceof InterruptedException || unit().isWriteFailure(thrown))
+                    && !unit().wasDeniedShare(thrown)) {
+                // Count the attempt, because a message that always hangs must not stay
+                // first in its inbox.
+                attempt.end(MessageAttempt.Verdict.FAILED, FailureText.of(thrown));
+            }
+        }
+        this.call.reply(result);
+        Thread.interrupted();
+    }
+
+    private CallResult resultOf(CallOutcome outcome, Throwable thrown) {
+        if (!this.invoked && thrown instanceof JacksonException ex) {
+            return outcome.failed(CallResult.Failed.notExecuted(Reason.NOT_SERIALIZABLE,
+                    "the arguments do not match the method's parameters: " + ex.getOriginalMessage()));
+        }
+        if (unit().wasDeniedShare(thrown)) {
+            return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED, FailureText.withRoot(thrown)));
+        }
+        if (unit().wasDeniedConnection(thrown)) {
+            CallFailures.log(unit().child().child(), outcome.method(), thrown);
+            return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED,
+                    "the call was not executed: " + FailureText.withCauses(thrown)));
+        }
+        if (unit().isWriteFailure(thrown)) {
+            CallFailures.log(unit().child().child(), outcome.method(), thrown);
+            return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
+                    "the transaction was rolled back: " + thrown.getMessage()));
+        }
+        if (thrown instanceof InterruptedException && this.callee.mailbox().isClosed()) {
+            return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
+                    "the call was interrupted because the child was stopped"));
+        }
+        return outcome.threw(thrown);
+    }
+
+}

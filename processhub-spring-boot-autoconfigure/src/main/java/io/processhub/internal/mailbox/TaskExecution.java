@@ -1,0 +1,107 @@
+package io.processhub.internal.mailbox;
+
+import java.util.concurrent.CompletionStage;
+
+import io.processhub.ChildStateException;
+import io.processhub.internal.chain.CodeOwner;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.time.Time;
+import io.processhub.internal.transaction.UnitOfWork;
+import org.jspecify.annotations.Nullable;
+
+/** Executes an alarm, a listener, a scheduled method or a passivation. */
+final class TaskExecution extends MailboxExecution {
+
+    private final LocalTask task;
+
+    TaskExecution(LocalTask task, Callee callee, CodeOwner owner, RunningWork.Piece piece) {
+        super(task, callee, owner, piece);
+        this.task = task;
+    }
+
+    @Override
+    public void beginUnit() {
+        if (this.callee.queueBehindDeferred(this.task)) {
+            skip();
+            return;
+        }
+        began(this.callee.owner().gate().child().begin(this.task.method(), this.callee.isConcurrent(), null),
+                this::commit);
+        if (!this.task.allowed().getAsBoolean()) {
+            this.task.drop();
+            skip();
+        }
+    }
+
+    @Override
+    void invoke() {
+        this.task.action().accept(this.callee.bean());
+    }
+
+    /** Commit the unit or drop its changes. Defer the task if it got no connection. */
+    private void commit() {
+        Throwable thrown = flush();
+        this.failure = thrown;
+        try {
+            if (thrown == null) {
+                finish(unit());
+            }
+            else {
+                unit().resultCompleted();
+                if (!unit().wasDeniedShare(thrown)) {
+                    unit().child().recordError(this.task.method(), thrown);
+                }
+                unit().fail(null, false, "");
+            }
+        }
+        catch (ChildStateException ex) {
+            CallFailures.log(this.task.child(), this.task.method(), ex);
+            this.failure = ex;
+        }
+        finally {
+            boolean begun = thrown == null || !unit().wasDeferred(thrown);
+            if (begun || this.task.isRetried()) {
+                this.task.executed().complete(begun);
+            }
+            else {
+                this.callee.deferredTasks().defer(this.task);
+            }
+        }
+    }
+
+    /** Record the task's last changes. If it has failed, log and return the exception. */
+    private @Nullable Throwable flush() {
+        Throwable thrown = this.failure;
+        try {
+            if (thrown == null) {
+                unit().flush();
+            }
+        }
+        catch (Throwable ex) {
+            thrown = ex;
+        }
+        if (thrown instanceof LocalTask.ReportedFailure) {
+            return thrown.getCause();
+        }
+        if (thrown != null && !unit().wasDeferred(thrown)) {
+            CallFailures.log(this.task.child(), this.task.method(), thrown);
+        }
+        return thrown;
+    }
+
+    private void finish(UnitOfWork unit) {
+        CompletionStage<?> stage = unit.continuation();
+        if (stage != null && unit.hasState()) {
+            this.callee.awaitReply(this.task, this.piece, stage, new CallOutcome(unit, this.callee.owner().gate(),
+                    this.task.method(), null, ValueJson.PLAIN, false, false, null));
+            return;
+        }
+        if (stage != null) {
+            RunningWork.Piece continued = this.piece;
+            continued.continueElsewhere(Time.nanos());
+            stage.whenComplete((_, _) -> continued.end());
+        }
+        unit.finish(null);
+    }
+
+}

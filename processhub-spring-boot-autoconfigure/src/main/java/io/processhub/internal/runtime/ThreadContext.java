@@ -1,0 +1,74 @@
+package io.processhub.internal.runtime;
+
+import java.util.Objects;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that the hub attaches to the current thread. No thread inherits it. A part
+ * that belongs to a higher package is declared here as an interface, which that package
+ * implements once.
+ * <p>
+ * A thread whose parts are all absent holds no context, so the application's pooled
+ * threads do not retain the library's class loader.
+ *
+ * @param identity the child and the call whose code the thread runs
+ * @param owner the instance with whose claim the thread's transactions end
+ * @param transactions the thread's unit of work and its open Spring transactions
+ * @param background limits the connections that the thread may hold
+ * @param requester on whose behalf the thread makes requests to a hub
+ */
+public record ThreadContext(@Nullable Identity identity, @Nullable Owner owner, @Nullable Transactions transactions,
+        @Nullable BackgroundScope background, @Nullable Requester requester) {
+
+    private static final ThreadContext EMPTY = new ThreadContext(null, null, null, null, null);
+
+    private static final ThreadLocal<@Nullable ThreadContext> CURRENT = new ThreadLocal<>();
+
+    public static ThreadContext current() {
+        return Objects.requireNonNullElse(CURRENT.get(), EMPTY);
+    }
+
+    /** Make this the context of the current thread. */
+    public void bind() {
+        boolean empty = this.identity == null && this.owner == null && this.transactions == null
+                && this.background == null && this.requester == null;
+        CURRENT.set(empty ? null : this);
+    }
+
+    public ThreadContext withIdentity(@Nullable Identity next) {
+        return new ThreadContext(next, this.owner, this.transactions, this.background, this.requester);
+    }
+
+    public ThreadContext withOwner(@Nullable Owner next) {
+        return new ThreadContext(this.identity, next, this.transactions, this.background, this.requester);
+    }
+
+    public ThreadContext withTransactions(@Nullable Transactions next) {
+        return new ThreadContext(this.identity, this.owner, next, this.background, this.requester);
+    }
+
+    ThreadContext withBackground(@Nullable BackgroundScope next) {
+        return new ThreadContext(this.identity, this.owner, this.transactions, next, this.requester);
+    }
+
+    ThreadContext withRequester(@Nullable Requester next) {
+        return new ThreadContext(this.identity, this.owner, this.transactions, this.background, next);
+    }
+
+    /** Implemented by {@code mailbox.ChildIdentity}. */
+    public interface Identity {
+
+    }
+
+    /** Implemented by {@code transaction.TransactionOwner}. */
+    public interface Owner {
+
+    }
+
+    /** Implemented by {@code transaction.TransactionBindings}. */
+    public interface Transactions {
+
+    }
+
+}
