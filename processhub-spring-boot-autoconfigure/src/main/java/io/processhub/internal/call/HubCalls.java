@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -21,6 +22,7 @@ import io.processhub.HubNotRunningException;
 import io.processhub.MemberId;
 import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
+import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.CallReplies;
@@ -74,7 +76,9 @@ public final class HubCalls implements ChildClient.Caller {
 
     private final Runnable gate;
 
-    private final IncomingCalls incoming;
+    private final ValueJson json;
+
+    private volatile @Nullable IncomingCalls incoming;
 
     private final CallLanes lanes;
 
@@ -96,17 +100,29 @@ public final class HubCalls implements ChildClient.Caller {
      * @param maxPendingBytes the maximum total size of the outgoing calls that await a
      * response
      */
-    public HubCalls(String hubId, CallRoutes routes, IncomingCalls incoming, Cluster cluster, Executor executor,
-            Runnable gate, ChildObserver observer, long firstNumber, long maxPendingBytes) {
+    public HubCalls(String hubId, CallRoutes routes, ValueJson json, Cluster cluster, Executor executor, Runnable gate,
+            ChildObserver observer, long firstNumber, long maxPendingBytes) {
         this.hubId = hubId;
         this.observer = observer;
         this.routes = routes;
-        this.incoming = incoming;
+        this.json = json;
         this.cluster = cluster;
         this.executor = executor;
         this.gate = gate;
         this.lanes = new CallLanes(routes, this::dispatch, firstNumber, maxPendingBytes);
         this.replicas = new ReplicaCalls(routes, this::dispatch, firstNumber);
+    }
+
+    /**
+     * Register the receiver of the calls to this member's children, before the hub
+     * starts.
+     */
+    public void deliverTo(IncomingCalls receiver) {
+        this.incoming = receiver;
+    }
+
+    private IncomingCalls incoming() {
+        return Objects.requireNonNull(this.incoming);
     }
 
     public Job job() {
@@ -121,7 +137,7 @@ public final class HubCalls implements ChildClient.Caller {
         this.lanes.sweep();
         failUndeliverableCalls();
         this.replicas.sweep();
-        this.incoming.evictBarriers();
+        incoming().evictBarriers();
         return !this.lanes.isEmpty() || !this.replicas.isEmpty() || !this.pendingAcks.isEmpty();
     }
 
@@ -161,7 +177,7 @@ public final class HubCalls implements ChildClient.Caller {
             List<IncomingCall> calls = new ArrayList<>(batch.calls().size());
             batch.calls()
                 .forEach((number, call) -> calls.add(call.toLocal(this.routes.self(), number, batch.round(), replies)));
-            this.incoming.receive(this.routes.self(), key, batch.number(), batch.round(), calls, replies);
+            incoming().receive(this.routes.self(), key, batch.number(), batch.round(), calls, replies);
         }
         else {
             send(key, batch);
@@ -193,16 +209,11 @@ public final class HubCalls implements ChildClient.Caller {
                 "the hub is no longer running on the child's previous member");
     }
 
-    /** Return whether no other member has sent calls recently. */
-    public boolean isQuiet() {
-        return this.incoming.isQuiet();
-    }
-
     /** Handle a call message from another member. */
     public void receive(CallMessage message) {
         switch (message) {
-            case CallMessage.Calls calls -> this.incoming.receive(calls,
-                    new RemoteReplies(new Sender(calls.replyTo()), this::acknowledgeSoon, this.incoming.json()));
+            case CallMessage.Calls calls -> incoming().receive(calls,
+                    new RemoteReplies(new Sender(calls.replyTo()), this::acknowledgeSoon, this.json));
             case CallMessage.Taken taken -> {
                 this.lanes.accepted(taken.key(), taken.batch(), true);
                 this.lanes.resume(taken.key());
@@ -290,8 +301,8 @@ public final class HubCalls implements ChildClient.Caller {
         UnitOfWork.requireCommitted();
         try {
             IncomingArguments copied = (method == MERGE)
-                    ? IncomingArguments.ofState(args, method.parameters(), this.incoming.json())
-                    : IncomingArguments.of(args, method.parameters(), this.incoming.json(), near);
+                    ? IncomingArguments.ofState(args, method.parameters(), this.json)
+                    : IncomingArguments.of(args, method.parameters(), this.json, near);
             ChildObserver.ObservedCall sending = this.observer.send(this.hubId, key, method.id());
             Map<String, String> context = (sending == null) ? Map.of() : sending.context();
             long deadline = Time.after(timeout);
@@ -328,7 +339,7 @@ public final class HubCalls implements ChildClient.Caller {
         MemberId target = (replica == null && this.routes.find(key, null) instanceof CallRoutes.Route.To to)
                 ? to.member() : replica;
         if (target != null) {
-            IncomingArguments none = new IncomingArguments.Serialized("[]", this.incoming.json());
+            IncomingArguments none = new IncomingArguments.Serialized("[]", this.json);
             this.replicas.add(target,
                     new OutgoingCall(key, method, none, void.class, Time.after(CONTROL_TIMEOUT), (_) -> {
                         // Ignore the result, because a lost probe is sent again.

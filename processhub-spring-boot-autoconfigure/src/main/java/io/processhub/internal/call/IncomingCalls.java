@@ -105,13 +105,8 @@ public final class IncomingCalls {
     }
 
     /** Return whether no other member has sent calls recently. */
-    boolean isQuiet() {
+    public boolean isQuiet() {
         return Time.nanos() - this.lastReceived >= QUIET.toNanos() && this.activating.get() == 0;
-    }
-
-    /** Return the JSON codec for arguments and replies. */
-    ValueJson json() {
-        return this.json;
     }
 
     /** Handle a batch of calls from another member. */

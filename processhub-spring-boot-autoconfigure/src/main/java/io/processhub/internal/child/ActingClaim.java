@@ -119,8 +119,8 @@ public final class ActingClaim {
         this.onClaimApplied = onClaimApplied;
         this.latest = start.claim();
         this.currentClaim = start.claim();
-        this.child = new StateBinding.Child(host.hubId(), this.spec.key(), this.spec.type(), host.checkpoints(),
-                host.monitor().failures(), deleted);
+        this.child = new StateBinding.Child(host.member().hubId(), this.spec.key(), this.spec.type(),
+                host.checkpoints(), host.monitor().failures(), deleted);
         this.state = new StateBinding(this.child);
         this.loader = loaderFor(start.claim());
         this.loaderEpoch = start.claim().epoch();
@@ -128,7 +128,7 @@ public final class ActingClaim {
 
     private StateLoader loaderFor(Claim claim) {
         String type = this.spec.type();
-        Deletions deletions = this.host.deletions();
+        Deletions deletions = this.host.supervisor().deletions();
         return new StateLoader(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
                 new StateLoader.Request(type, this.host.types().stateType(type) != null,
                         this.host.types().retention(type) != null, this.resumed || claim.epoch() != this.start.epoch(),
@@ -179,9 +179,8 @@ public final class ActingClaim {
     }
 
     private void superseded(long by) {
-        this.host.signals()
-            .accept(new CoordinatorInput.ClaimSuperseded(this.spec.key(), this.start.epoch(), this.start.incarnation(),
-                    by));
+        this.host.signal(new CoordinatorInput.ClaimSuperseded(this.spec.key(), this.start.epoch(),
+                this.start.incarnation(), by));
     }
 
     /** Return the state that belongs to the claim in effect. */
@@ -259,7 +258,7 @@ public final class ActingClaim {
     }
 
     private boolean hasState(Claim claim) {
-        return claim.role() == Role.ACTIVE && this.host.redundancy().hasOneActive();
+        return claim.role() == Role.ACTIVE && this.host.member().redundancy().hasOneActive();
     }
 
     /**
@@ -317,9 +316,8 @@ public final class ActingClaim {
                 this.executionState.stop();
                 // Ask the coordinator to restart the child, because the child may ignore
                 // the interrupt.
-                this.host.signals()
-                    .accept(new CoordinatorInput.ChildFenced(this.spec.key(), this.start.epoch(),
-                            this.start.incarnation()));
+                this.host.signal(new CoordinatorInput.ChildFenced(this.spec.key(), this.start.epoch(),
+                        this.start.incarnation()));
             }
         }
     }

@@ -82,7 +82,7 @@ public final class ChildThreads {
         this.claimed = claimed;
         this.host = host;
         this.children = host.with(this::onSignal);
-        this.prewarmedBeans = new PrewarmedBeans(host.types(), host.checkpoints().bytes(), host.signals(),
+        this.prewarmedBeans = new PrewarmedBeans(host.types(), host.checkpoints().bytes(), host::signal,
                 host.monitor());
         this.scheduler = scheduler;
     }
@@ -109,14 +109,14 @@ public final class ChildThreads {
     /**
      * Return the host for the entities of one range, which report to that range instead
      * of the coordinator.
-     * @param deletions see {@link ChildHost#deletions()}
+     * @param deletions see {@link ChildHost.Supervisor#deletions()}
      */
     public ChildHost hostOfRange(Consumer<CoordinatorInput> range, Deletions deletions, RunningWork work) {
-        return this.host.with((signal) -> {
+        return this.host.under(new ChildHost.Supervisor((signal) -> {
             CoordinatorInput report = withFailedActivation(signal);
             removeIfExited(signal, this.inRanges);
             range.accept(report);
-        }, new LeaseDeadline(this.host.lease()), deletions, (_) -> work);
+        }, new LeaseDeadline(this.host.lease()), deletions, (_) -> work));
     }
 
     /**
@@ -154,9 +154,8 @@ public final class ChildThreads {
         catch (RuntimeException | Error ex) {
             // Report the failed start, because the coordinator would otherwise consider
             // the child running.
-            owner.signals()
-                .accept(new CoordinatorInput.ChildExited(start.spec().key(), start.claim().epoch(),
-                        start.claim().incarnation(), new ExitReason.Failed(FailureText.of(ex))));
+            owner.signal(new CoordinatorInput.ChildExited(start.spec().key(), start.claim().epoch(),
+                    start.claim().incarnation(), new ExitReason.Failed(FailureText.of(ex))));
             throw ex;
         }
         log.debug("Started child {} (epoch {}, incarnation {}).", start.spec().key(), start.claim().epoch(),
@@ -166,7 +165,7 @@ public final class ChildThreads {
     /** Pass a signal to the coordinator. Usually called on the child's own thread. */
     private void onSignal(CoordinatorInput signal) {
         removeIfExited(signal, this.running);
-        this.host.signals().accept(signal);
+        this.host.signal(signal);
     }
 
     private void removeIfExited(CoordinatorInput signal, Map<ChildKey, Incarnation> incarnations) {
@@ -207,8 +206,8 @@ public final class ChildThreads {
         Incarnation incarnation = find(await.key(), await.epoch(), await.incarnation());
         if (incarnation != null) {
             incarnation.work()
-                .await(() -> this.host.signals()
-                    .accept(new CoordinatorInput.WorkEnded(await.key(), await.epoch(), await.incarnation())));
+                .await(() -> this.host
+                    .signal(new CoordinatorInput.WorkEnded(await.key(), await.epoch(), await.incarnation())));
         }
     }
 
@@ -296,7 +295,7 @@ public final class ChildThreads {
      */
     private boolean hasEnded(@Nullable Incarnation incarnation) {
         return incarnation == null || !incarnation.isAlive()
-                || this.host.shutdownFlag().isShuttingDown() && incarnation.endsIfExiting();
+                || this.host.member().shutdownFlag().isShuttingDown() && incarnation.endsIfExiting();
     }
 
     private void reportIfStuck(@Nullable Incarnation incarnation, Predicate<Incarnation> stuck, long epoch) {
@@ -315,8 +314,7 @@ public final class ChildThreads {
                 this.stuck.remove(incarnation.key());
             }
             incarnation.host()
-                .signals()
-                .accept(new CoordinatorInput.ChildStuck(incarnation.key(), epoch, incarnation.number(), stack));
+                .signal(new CoordinatorInput.ChildStuck(incarnation.key(), epoch, incarnation.number(), stack));
         }
     }
 
@@ -403,7 +401,7 @@ public final class ChildThreads {
 
     /** Return whether this member is leaving and has no children left. */
     public boolean isDrained() {
-        return size() == 0 && this.host.shutdownFlag().isShuttingDown();
+        return size() == 0 && this.host.member().shutdownFlag().isShuttingDown();
     }
 
     /**

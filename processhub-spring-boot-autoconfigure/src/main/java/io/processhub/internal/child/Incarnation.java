@@ -129,9 +129,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.start = start;
         this.host = host;
         this.prewarmedBeans = prewarmedBeans;
-        this.lifecycleNotifier = new LifecycleNotifier(host.observer(), host.hubId(), start.spec());
+        this.lifecycleNotifier = new LifecycleNotifier(host.member().observer(), host.member().hubId(), start.spec());
         this.main = new ChildIdentity(host.monitor(), key());
-        this.work = host.work().apply(type());
+        this.work = host.supervisor().work().apply(type());
         String name = name();
         this.executionState = new ExecutionState(host.lease(), threads(name).newThread(() -> runMainThread(null)),
                 this::restart);
@@ -140,7 +140,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock(),
                 host.types().isPipelined(type()));
 
-        this.roles = new RoleNotifier(key(), name, host.redundancy()::signals);
+        this.roles = new RoleNotifier(key(), name, host.member().redundancy()::signals);
         this.roles.add(start.claim().role());
         this.mailbox = newMailbox();
     }
@@ -152,7 +152,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      */
     @Override
     public void restart() {
-        this.host.signals().accept(new CoordinatorInput.ChildFenced(key(), startEpoch(), number()));
+        this.host.signal(new CoordinatorInput.ChildFenced(key(), startEpoch(), number()));
     }
 
     /**
@@ -185,7 +185,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     private String name() {
-        return this.host.hubId() + "/" + LogText.inLine(key()) + "#" + number();
+        return this.host.member().hubId() + "/" + LogText.inLine(key()) + "#" + number();
     }
 
     Thread thread() {
@@ -233,7 +233,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public ChildObserver.@Nullable EndCallback observe(MailboxWork call) {
-        return this.host.observer().handle(this.host.hubId(), this.context.spec(), call.method(), call.context());
+        return this.host.member()
+            .observer()
+            .handle(this.host.member().hubId(), this.context.spec(), call.method(), call.context());
     }
 
     @Override
@@ -253,7 +255,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public void deliver() {
-        this.host.deliveries().accept(key());
+        this.host.outputs().deliveries().accept(key());
     }
 
     @Override
@@ -273,7 +275,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      */
     private void retire(boolean deleted) {
         if (deleted) {
-            this.deletion = this.host.deletions().deleted(key());
+            this.deletion = this.host.supervisor().deletions().deleted(key());
         }
         this.mailbox.close();
         complete();
@@ -290,7 +292,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public void returnCalls(List<IncomingCall> unstarted) {
-        this.host.returnedCalls().accept(unstarted);
+        this.host.outputs().returnedCalls().accept(unstarted);
     }
 
     @Override
@@ -298,7 +300,9 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         if (!hasActiveRole()) {
             return CompletableFuture.completedFuture(false);
         }
-        ChildObserver.ObservedCall sending = this.host.observer().send(this.host.hubId(), key(), operation);
+        ChildObserver.ObservedCall sending = this.host.member()
+            .observer()
+            .send(this.host.member().hubId(), key(), operation);
         LocalTask task = new LocalTask(kind, state().child(), operation,
                 (sending != null) ? sending.context() : Map.of(), action, this::hasActiveRole, retried,
                 new CompletableFuture<>());
@@ -480,7 +484,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         }
         this.host.timers().remove(this);
         this.lifecycleNotifier.ended();
-        this.host.signals().accept(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason));
+        this.host.signal(new CoordinatorInput.ChildExited(key(), startEpoch(), number(), reason));
     }
 
     /**
@@ -565,7 +569,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         instance.attach(this);
         this.acting.begin(instance);
         ChildState loaded = this.acting.loader().loaded();
-        if (loaded != null && this.host.deletions().wasDeletedElsewhere(key(), loaded)) {
+        if (loaded != null && this.host.supervisor().deletions().wasDeletedElsewhere(key(), loaded)) {
             loaded.setAccess(ChildState.Access.CLOSED);
             retire(true);
             return;
@@ -595,7 +599,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         // start may stop the child on its previous member, so this one must be ready by
         // then.
         ChildMethods.of(instance.type());
-        this.host.signals().accept(new CoordinatorInput.ChildUp(key(), startEpoch(), number()));
+        this.host.signal(new CoordinatorInput.ChildUp(key(), startEpoch(), number()));
     }
 
     private void openRoles(Object bean) {
@@ -620,7 +624,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         // bean may hold changes that the other copy has never seen.
         if (state() instanceof HandoverBinding handover
                 && (this.offersState || handover.state().isSuperseded() && !this.host.lease().isRequired())) {
-            handover.offer(this.host.stateOffers());
+            handover.offer(this.host.outputs().stateOffers());
         }
         boolean entity = idleTimeout() != null;
         if (entity && this.initialized != null && !(reason instanceof ExitReason.Completed)
@@ -630,7 +634,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.acting.end();
         ChildState loaded = this.acting.loader().loaded();
         if (reason instanceof ExitReason.Stopped && loaded != null && loaded.isStored()) {
-            this.host.deletions().stoppedWithState(key());
+            this.host.supervisor().deletions().stoppedWithState(key());
         }
         if (entity && reason instanceof ExitReason.Completed && loaded != null) {
             guarded("the removal of its empty entry",
@@ -693,7 +697,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         if (this.executionState.hasToEnd()) {
             return new ExitReason.Stopped();
         }
-        if (thrown != null && this.host.shutdownFlag().isShuttingDown()) {
+        if (thrown != null && this.host.member().shutdownFlag().isShuttingDown()) {
             log.debug("Child {} threw an exception during shutdown; it will restart on another member.", key(), thrown);
             return new ExitReason.Stopped();
         }
@@ -794,7 +798,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
             unread.stage(StateJournal::delete);
             unread.confirm();
             this.failedToActivate = false;
-            this.deletion = this.host.deletions().deleted(key());
+            this.deletion = this.host.supervisor().deletions().deleted(key());
             reply(call, new CallResult.Shared(null));
         }
         catch (InterruptedException | RuntimeException ex) {

@@ -88,9 +88,8 @@ public final class MigrationPause {
     }
 
     private void reject(Effect.FreezeChild freeze, boolean deferred, String reason) {
-        this.host.signals()
-            .accept(new CoordinatorInput.MoveRejected(freeze.key(), freeze.epoch(), freeze.incarnation(), deferred,
-                    reason));
+        this.host.signal(new CoordinatorInput.MoveRejected(freeze.key(), freeze.epoch(), freeze.incarnation(), deferred,
+                reason));
     }
 
     /**
@@ -139,7 +138,8 @@ public final class MigrationPause {
     }
 
     private void publishOutcome(ProcessHubEvent.HandoverOutcome outcome, int bytes, @Nullable String reason) {
-        this.host.events()
+        this.host.outputs()
+            .events()
             .accept(new ProcessHubEvent.HandoverDelivered(this.incarnation.key(), this.incarnation.context().epoch(),
                     outcome, bytes, reason));
     }

@@ -132,13 +132,13 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
 
     @Override
     public String send(HubMessage message) {
-        return this.hub.run().calling().sender().send(message, this::receiver);
+        return this.hub.run().hosting().sender().send(message, this::receiver);
     }
 
     @Override
     public void cancelMessage(@Nullable Class<?> api, String id, String name) {
         this.hub.run()
-            .calling()
+            .hosting()
             .sender()
             .cancel((api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id), name);
     }

@@ -1,16 +1,17 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
+import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.call.CallRoutes;
 import io.processhub.internal.call.HubCalls;
-import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.query.WatchNotifications;
 
 /**
- * The part of a member that reaches children wherever they run: calls, messages and
- * watches. It works as long as the member listens to the cluster. Thread-safe.
+ * The part of a member that reaches children wherever they run: calls and watches. It
+ * works as long as the member listens to the cluster. It does not depend on
+ * {@link Hosting}, which registers as the receiver of calls. Thread-safe.
  */
 final class Calling {
 
@@ -20,31 +21,31 @@ final class Calling {
 
     private final HubCalls calls;
 
-    private final MessageSender sender;
+    private final EntityStarts starts;
 
     private final WatchNotifications notifications;
 
-    Calling(HubSetup setup, MemberContext member, Hosting hosting) {
+    Calling(HubSetup setup, MemberContext member) {
         this.setup = setup;
         this.member = member;
+        this.starts = new EntityStarts(member.locator(), member.requests(), new ConcurrentHashMap<>());
         CallRoutes routes = (member.view() instanceof WorkerView workers) ? workers.routes(member.locator())
-                : routesOfWorker(hosting.entityRequests());
-        this.calls = new HubCalls(setup.hubId(), routes, hosting.incoming(), setup.cluster(), member.executor(),
+                : routesOfWorker();
+        this.calls = new HubCalls(setup.hubId(), routes, setup.types().json(), setup.cluster(), member.executor(),
                 member.gate()::requireCalls, setup.observer(), member.firstNumber(),
                 setup.execution().maxQueuedBytes());
-        this.sender = new MessageSender(setup.hubId(), hosting.delivery(), setup.states(), setup.types().json(),
-                setup.observer());
+
         this.notifications = new WatchNotifications(setup.watches(), setup.cluster());
-        hosting.checkpoints().onWritten(this.notifications::written);
+
     }
 
-    private CallRoutes routesOfWorker(EntityRequests entities) {
+    private CallRoutes routesOfWorker() {
         HubView view = this.member.view();
         ChildLocator locator = this.member.locator();
         LeaseSettings lease = this.setup.settings().lease();
         Duration maxUnnoticed = lease.removalTimeout().minus(lease.duration().multipliedBy(2));
         return new CallRoutes(this.member.id(), locator::recordOf, view::members, () -> view.quorum().held(),
-                locator::read, entities::start, locator::activatingMember, () -> holdsCalls(maxUnnoticed));
+                locator::read, this.starts::start, locator::activatingMember, () -> holdsCalls(maxUnnoticed));
     }
 
     /**
@@ -61,8 +62,8 @@ final class Calling {
         return this.calls;
     }
 
-    MessageSender sender() {
-        return this.sender;
+    EntityStarts starts() {
+        return this.starts;
     }
 
     WatchNotifications notifications() {

@@ -83,7 +83,7 @@ final class Drain {
         this.self = self;
         this.view = view;
         this.threads = threads;
-        this.leaving = threads.host().shutdownFlag();
+        this.leaving = threads.host().member().shutdownFlag();
         this.work = work;
         this.quiet = quiet;
     }

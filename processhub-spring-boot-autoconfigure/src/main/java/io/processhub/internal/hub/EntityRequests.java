@@ -18,14 +18,10 @@ import java.util.stream.Collectors;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
-import io.processhub.ProcessHubException;
-import io.processhub.StartResult;
 import io.processhub.StopResult;
 import io.processhub.internal.entity.Reactivation;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Outbox;
@@ -33,16 +29,13 @@ import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.type.ChildClient;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Activates entities, and applies the requests for a child to an entity that runs within
  * a range. Thread-safe.
- *
- * @param starts the requests in flight, which the entities of a range share
  */
 record EntityRequests(ChildLocator locator, Requests requests, LocalRanges ranges, EntityDirectory directory,
-        Reactivation reactivation, Map<ChildKey, CompletableFuture<StartResult>> starts) {
+        Reactivation reactivation, EntityStarts starts) {
 
     private static final Executor THREADS = Threads.virtual("processhub-answer")::start;
 
@@ -58,30 +51,11 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
         // A leaving member returns the calls at once, because it may be gone before the
         // start ends.
         ChildRecord row = this.locator.recordOf(entity);
-        return ((row == null || row.isRemoved()) && this.locator.gate().isOpen()) ? start(entity)
-            .thenCompose((_) -> Objects.<CompletionStage<?>>requireNonNullElseGet(this.ranges.activate(entity, called),
-                    CompletableFuture::allOf))
+        return ((row == null || row.isRemoved()) && this.locator.gate().isOpen())
+                ? this.starts.start(entity)
+                    .thenCompose((_) -> Objects.<CompletionStage<?>>requireNonNullElseGet(
+                            this.ranges.activate(entity, called), CompletableFuture::allOf))
                 : CompletableFuture.allOf();
-    }
-
-    /**
-     * Start the range of an entity, or the entity itself if it needs its own record.
-     * @return a stage that completes with the claim if it already existed, and fails if
-     * nothing can be started now
-     */
-    CompletionStage<@Nullable Claim> start(ChildKey entity) {
-        ChildSpec spec = this.locator.isInRange(entity) ? EntityRanges.spec(entity) : EntityKeys.spec(entity);
-        CompletableFuture<StartResult> request = this.starts.computeIfAbsent(spec.key(),
-                (_) -> this.requests.activate(List.of(spec)));
-        return request.whenComplete((_, _) -> this.starts.remove(spec.key(), request)).thenCompose((result) -> {
-            if (result.errors().isEmpty()) {
-                return CompletableFuture.<@Nullable Claim>completedFuture(null);
-            }
-            ChildError error = result.errors().getFirst();
-            return (error instanceof ChildError.AlreadyExists exists)
-                    ? CompletableFuture.completedFuture(exists.holders().stream().findFirst().orElse(null))
-                    : CompletableFuture.failedFuture(new ProcessHubException(error.message()));
-        });
     }
 
     /**

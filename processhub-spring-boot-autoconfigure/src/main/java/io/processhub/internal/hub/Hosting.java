@@ -1,11 +1,8 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent;
@@ -21,6 +18,7 @@ import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.MemberWork;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessageLimits;
+import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.message.Receivers;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.protocol.CoordinatorInput;
@@ -29,7 +27,6 @@ import io.processhub.internal.range.EntityEvents;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.state.Checkpoints;
-import io.processhub.internal.type.ChildClient;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +40,7 @@ final class Hosting implements IncomingCalls.Mailboxes {
 
     private final MemberContext member;
 
-    private final Supplier<HubCalls> calls;
+    private final HubCalls calls;
 
     private final Checkpoints checkpoints;
 
@@ -53,6 +50,8 @@ final class Hosting implements IncomingCalls.Mailboxes {
 
     private final MessageDelivery delivery;
 
+    private final MessageSender sender;
+
     private final ChildThreads threads;
 
     private final Drain drain;
@@ -61,14 +60,11 @@ final class Hosting implements IncomingCalls.Mailboxes {
 
     private final StatusOverlayRegistry registry;
 
-    /**
-     * Create the part without children.
-     * @param calls supplies the outgoing calls, which are created after this part
-     */
-    Hosting(HubSetup setup, MemberContext member, Supplier<HubCalls> calls) {
+    /** Create the part without children. */
+    Hosting(HubSetup setup, MemberContext member, Calling calling) {
         this.setup = setup;
         this.member = member;
-        this.calls = calls;
+        this.calls = calling.calls();
         ChildLocator locator = member.locator();
         this.checkpoints = new Checkpoints(setup.states(), setup.listener()::stateLost);
         ExecutionMonitor monitor = new ExecutionMonitor(setup.execution());
@@ -77,47 +73,48 @@ final class Hosting implements IncomingCalls.Mailboxes {
                 setup.types().json());
         this.delivery = new MessageDelivery(setup.states(), setup.types().json(),
                 new Receivers(locator::isResponsibleFor, locator::typeOf, locator::hasUndefinedType,
-                        this::activeMailbox, (key) -> activateForCaller(key, true), this::call),
+                        this::activeMailbox, (key) -> activateForCaller(key, true), this.calls),
                 member.background(), new MessageLimits.Members(member.id(), member.view()::members,
                         setup.cluster().texts(), this.runningWork::isLeaving, setup.execution().connections()));
+        this.sender = new MessageSender(setup.hubId(), this.delivery, setup.states(), setup.types().json(),
+                setup.observer());
         this.threads = new ChildThreads(createHost(monitor), member.scheduler(), locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
                 this::isQuiet);
-        this.entityRequests = createEntityRequests();
+        this.entityRequests = createEntityRequests(calling.starts());
         this.registry = new StatusOverlayRegistry(member.id(), member.view().records(), this.threads,
                 this.entityRequests, () -> member.gate().isOpen() && member.view().quorum().held());
+        this.checkpoints.onWritten(calling.notifications()::written);
+        this.calls.deliverTo(this.incoming);
     }
 
     private ChildHost createHost(ExecutionMonitor monitor) {
         ChildTimers timers = new ChildTimers(this.setup.states().entities(), this.member.background(),
                 this.checkpoints.memory());
         this.checkpoints.onWritten(timers::written);
-        return new ChildHost(this.setup.hubId(), this.setup.types(), this.member.lease(), this.checkpoints,
-                this.incoming::returnCalls, this.setup.observer(), (key, state) -> this.calls.get().merge(key, state),
-                this::onChildInput, this.setup.listener(), this.member.view().ownership().redundancy(),
-                new ShutdownFlag(), monitor, timers, this.delivery::deliver, Deletions.NONE, this.runningWork::track);
+        return new ChildHost(this.setup.types(), this.checkpoints, timers, monitor,
+                new ChildHost.LocalMember(this.setup.hubId(), this.member.view().ownership().redundancy(),
+                        this.setup.observer(), new ShutdownFlag()),
+                new ChildHost.Outputs(this.incoming::returnCalls, this.calls::merge, this.setup.listener(),
+                        this.delivery::deliver),
+                new ChildHost.Supervisor(this::onChildInput, this.member.lease(), Deletions.NONE,
+                        this.runningWork::track));
     }
 
-    private EntityRequests createEntityRequests() {
+    private EntityRequests createEntityRequests(EntityStarts starts) {
         HubView view = this.member.view();
         RangeRules rules = new RangeRules(this.member.id(), view.records(), view::membersWithSelf,
                 view.settings()::usesRanges);
         EntityEvents events = new EntityEvents(this.member.id(), this.setup.listener(), this.setup.cluster());
-        Reactivation reactivation = new Reactivation(this.member.background(), this::call);
+        Reactivation reactivation = new Reactivation(this.member.background(), this.calls);
         LocalRanges ranges = new LocalRanges(this.threads, rules, this.member.clock(), () -> !view.isRejoining(),
                 events, reactivation, this.member.background());
         return new EntityRequests(this.member.locator(), this.member.requests(), ranges,
-                new EntityDirectory(rules, ranges, this.threads, events, this.setup.cluster()), reactivation,
-                new ConcurrentHashMap<>());
-    }
-
-    private CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method,
-            @Nullable Object[] args, Duration timeout) {
-        return this.calls.get().call(key, method, args, timeout);
+                new EntityDirectory(rules, ranges, this.threads, events, this.setup.cluster()), reactivation, starts);
     }
 
     private boolean isQuiet() {
-        return this.calls.get().isQuiet() && this.setup.cluster().isIdle();
+        return this.incoming.isQuiet() && this.setup.cluster().isIdle();
     }
 
     private CompletionStage<?> activateForCaller(ChildKey key, boolean called) {
@@ -166,12 +163,12 @@ final class Hosting implements IncomingCalls.Mailboxes {
         return this.checkpoints;
     }
 
-    IncomingCalls incoming() {
-        return this.incoming;
-    }
-
     MessageDelivery delivery() {
         return this.delivery;
+    }
+
+    MessageSender sender() {
+        return this.sender;
     }
 
     ChildThreads threads() {

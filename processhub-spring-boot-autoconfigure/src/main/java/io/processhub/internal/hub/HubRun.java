@@ -58,8 +58,8 @@ final class HubRun {
                 : Coordination.of(setup, self, clock, firstNumber);
         this.setup = setup;
         this.member = MemberContext.of(setup, self, view, clock, firstNumber);
-        this.hosting = new Hosting(setup, this.member, this::calls);
-        this.calling = new Calling(setup, this.member, this.hosting);
+        this.calling = new Calling(setup, this.member);
+        this.hosting = new Hosting(setup, this.member, this.calling);
         this.work = new PeriodicWork(setup, this.member, this.hosting, this.calling);
         this.participation = (view instanceof Coordination coordination)
                 ? new Control(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes)

@@ -122,7 +122,7 @@ public final class LocalRanges {
     }
 
     private void signal(CoordinatorInput input) {
-        this.environment.threads().host().signals().accept(input);
+        this.environment.threads().host().signal(input);
     }
 
     @Nullable RangeInstance rangeOf(ChildKey entity) {

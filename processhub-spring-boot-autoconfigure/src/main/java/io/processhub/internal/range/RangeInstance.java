@@ -94,7 +94,7 @@ final class RangeInstance {
         this.environment = environment;
         this.closing = new PacedClose(environment.background(), this::size);
         this.range = new HostedRange(start, (previous != null) ? previous.range : null, this::execute, this::report);
-        this.work = environment.threads().host().work().apply(type());
+        this.work = environment.threads().host().supervisor().work().apply(type());
         ChildHost member = environment.threads().host();
         boolean uncalled = member.types().worksUncalled(type());
         this.deletions = new RangeDeletions((previous != null) ? previous.deletions : null, environment.clock(),
@@ -382,7 +382,7 @@ final class RangeInstance {
             this.ended = true;
             Optional.ofNullable(this.remembered).ifPresent(RememberedEntities::close);
         }
-        this.environment.threads().host().signals().accept(input);
+        this.environment.threads().host().signal(input);
     }
 
 }

@@ -33,16 +33,13 @@ import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.child.Incarnation;
 import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.child.PrewarmedBeans;
-import io.processhub.internal.child.ShutdownFlag;
 import io.processhub.internal.entity.AlarmTimer;
-import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.entity.Passivation;
 import io.processhub.internal.handover.HandoverType;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
-import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.mailbox.IdempotencyKey;
 import io.processhub.internal.mailbox.IncomingArguments;
@@ -51,8 +48,6 @@ import io.processhub.internal.mailbox.MailboxWork;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.message.MessageEncoder;
-import io.processhub.internal.monitor.ExecutionMonitor;
-import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
@@ -261,12 +256,7 @@ public final class StandaloneChildRunner {
                 StateSettings.DEFAULT_MAX_STATE_SIZE, HandoverSettings.DEFAULT,
                 new EntitySettings(time, 1, EntitySettings.DEFAULT.saveTimeout()), MessageSettings.DEFAULT));
         ChildTypes types = new OneType(bean, argsType(bean.type(), spec.args()), new ArgsJson(this.json));
-        this.host = new ChildHost("test", types, lease, checkpoints, this::onReturned, ChildObserver.NONE, (_, _) -> {
-        }, (_) -> {
-        }, (_) -> {
-        }, new Roles(), new ShutdownFlag(), new ExecutionMonitor(ExecutionSettings.DEFAULT),
-                new ChildTimers(checkpoints.entities()), (_) -> {
-                });
+        this.host = ChildHost.standalone(types, checkpoints, lease, new Roles(), this::onReturned);
         this.spec = spec.args(types.encode(spec));
         this.claim = new Claim(MEMBER, isEntity() ? 0 : 1, role, Claim.State.STARTING, 1, null);
         this.run = isEntity() ? null : new Run(this.claim);

@@ -13,16 +13,11 @@ import io.processhub.ChildSpec;
 import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
-import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.json.JsonStateSerializer;
-import io.processhub.internal.mailbox.ChildObserver;
-import io.processhub.internal.monitor.ExecutionMonitor;
-import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.state.Checkpoints;
-import io.processhub.internal.state.EntitySettings;
 import io.processhub.internal.state.HandoverSettings;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.time.MonotonicClock;
@@ -60,13 +55,11 @@ class ActingClaimTest {
 
     private final MonotonicClock clock = new MonotonicClock();
 
-    private final ChildHost host = new ChildHost("test", this.workers.withBean("tally", (_) -> newTally()),
-            new LeaseDeadline(this.clock), this.checkpoints, (calls) -> {
-            }, ChildObserver.NONE, (key, state) -> {
-            }, this.signals::add, (event) -> {
-            }, new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new ShutdownFlag(),
-            new ExecutionMonitor(ExecutionSettings.DEFAULT), new ChildTimers(EntitySettings.DEFAULT), (_) -> {
-            });
+    private final ChildHost host = ChildHost
+        .standalone(this.workers.withBean("tally", (_) -> newTally()), this.checkpoints, new LeaseDeadline(this.clock),
+                new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), (_) -> {
+                })
+        .with(this.signals::add);
 
     private final ChildThreads supervisor = new ChildThreads(this.host, new Scheduler("test"), (_) -> true);
 
