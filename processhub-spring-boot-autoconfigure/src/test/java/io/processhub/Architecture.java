@@ -95,7 +95,6 @@ final class Architecture {
         table.put("type", List.of("", "protocol", "runtime", "json", "chain"));
         table.put("state", List.of("", "protocol", "runtime", "store", "json"));
         table.put("event", List.of("", "runtime"));
-
         table.put("transaction", List.of("", "protocol", "runtime", "store", "json", "type", "state"));
         table.put("handover", with(table.get("transaction"), "transaction"));
         table.put("query", with(table.get("transaction"), "handover"));

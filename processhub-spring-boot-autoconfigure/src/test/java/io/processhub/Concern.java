@@ -48,8 +48,7 @@ enum Concern {
             "OpenReads", "UnitOfWork",
             // Reactor sets this mark around every operator of a transaction.
             "ReactiveTransactions",
-            // These pass one argument through a method of Spring that has no place for
-            // it.
+            // These pass one extra argument through a method of Spring.
             "SpringChildTypes", "ChildListenerMethod"),
 
     // The owners of connections.

@@ -213,7 +213,7 @@ public final class HubCalls implements ChildClient.Caller {
     public void receive(CallMessage message) {
         switch (message) {
             case CallMessage.Calls calls -> incoming().receive(calls,
-                    new RemoteReplies(new Sender(calls.replyTo()), this::acknowledgeSoon, this.json));
+                    new RemoteReplies(new Sender(this.cluster, calls.replyTo()), this::acknowledgeSoon, this.json));
             case CallMessage.Taken taken -> {
                 this.lanes.accepted(taken.key(), taken.batch(), true);
                 this.lanes.resume(taken.key());
@@ -352,27 +352,11 @@ public final class HubCalls implements ChildClient.Caller {
      * Sends messages to one member. Two senders for the same member are equal, so that
      * returned calls can be grouped by caller.
      */
-    private final class Sender implements Consumer<CallMessage> {
-
-        private final String node;
-
-        Sender(String node) {
-            this.node = node;
-        }
+    private record Sender(Cluster cluster, String node) implements Consumer<CallMessage> {
 
         @Override
         public void accept(CallMessage message) {
-            HubCalls.this.cluster.send(this.node, message);
-        }
-
-        @Override
-        public boolean equals(@Nullable Object other) {
-            return other instanceof Sender sender && sender.node.equals(this.node);
-        }
-
-        @Override
-        public int hashCode() {
-            return this.node.hashCode();
+            this.cluster.send(this.node, message);
         }
 
     }

@@ -22,7 +22,8 @@ public enum Step {
     TRANSACTION_OWNER((execution) -> ThreadContext.current().withOwner(execution.owner().transactions()).bind()),
 
     /**
-     * Attributes the thread's calls and messages to the child, which detects deadlocks.
+     * Attributes the thread's calls and messages to the child, for example to detect
+     * deadlocks.
      */
     IDENTITY((execution) -> ThreadContext.current().withIdentity(execution.owner().identity()).bind()),
 

@@ -176,19 +176,17 @@ public final class ChildThreads {
     }
 
     public void stop(Effect.StopChild stop) {
-        Incarnation incarnation = find(stop.key(), stop.epoch(), stop.incarnation());
-        if (incarnation != null) {
+        find(stop.key(), stop.epoch(), stop.incarnation()).ifPresent((incarnation) -> {
             incarnation.stop(stop.orderly());
             watch(incarnation, Incarnation::isAlive, stop.epoch());
-        }
+        });
     }
 
     public void changeClaim(Effect.ChangeClaim change) {
-        Incarnation incarnation = find(change.key(), change.epoch(), change.incarnation());
-        if (incarnation != null) {
+        find(change.key(), change.epoch(), change.incarnation()).ifPresent((incarnation) -> {
             incarnation.claim().changeClaim(change.claim());
             log.debug("Child {} is now {} (epoch {}).", change.key(), change.claim().role(), change.claim().epoch());
-        }
+        });
     }
 
     /**
@@ -196,36 +194,24 @@ public final class ChildThreads {
      * which merges that state.
      */
     public void offerState(Effect.OfferState offer) {
-        Incarnation incarnation = find(offer.key(), offer.epoch(), offer.incarnation());
-        if (incarnation != null) {
-            incarnation.offerState();
-        }
+        find(offer.key(), offer.epoch(), offer.incarnation()).ifPresent(Incarnation::offerState);
     }
 
     public void awaitWork(Effect.AwaitWork await) {
-        Incarnation incarnation = find(await.key(), await.epoch(), await.incarnation());
-        if (incarnation != null) {
-            incarnation.work()
-                .await(() -> this.host
-                    .signal(new CoordinatorInput.WorkEnded(await.key(), await.epoch(), await.incarnation())));
-        }
+        find(await.key(), await.epoch(), await.incarnation()).ifPresent((incarnation) -> incarnation.work()
+            .await(() -> this.host
+                .signal(new CoordinatorInput.WorkEnded(await.key(), await.epoch(), await.incarnation()))));
     }
 
     public void resumeWork(Effect.ResumeWork resume) {
-        Incarnation incarnation = find(resume.key(), resume.epoch(), resume.incarnation());
-        if (incarnation != null) {
-            incarnation.work().resume(resume.stays());
-        }
+        find(resume.key(), resume.epoch(), resume.incarnation())
+            .ifPresent((incarnation) -> incarnation.work().resume(resume.stays()));
     }
 
     /** Pause an incarnation so that the child can move. */
     public void freeze(Effect.FreezeChild freeze) {
-        Incarnation incarnation = find(freeze.key(), freeze.epoch(), freeze.incarnation());
-        if (incarnation != null) {
-            incarnation.freezing()
-                .begin(freeze,
-                        () -> watch(incarnation, (frozen) -> frozen.freezing().isPending(freeze), freeze.epoch()));
-        }
+        find(freeze.key(), freeze.epoch(), freeze.incarnation()).ifPresent((incarnation) -> incarnation.freezing()
+            .begin(freeze, () -> watch(incarnation, (frozen) -> frozen.freezing().isPending(freeze), freeze.epoch())));
     }
 
     private @Nullable Incarnation find(ChildKey key) {
@@ -233,9 +219,8 @@ public final class ChildThreads {
         return (entity != null) ? entity : this.running.get(key);
     }
 
-    private @Nullable Incarnation find(ChildKey key, long epoch, int number) {
-        Incarnation incarnation = find(key);
-        return (incarnation != null && incarnation.is(epoch, number)) ? incarnation : null;
+    private Optional<Incarnation> find(ChildKey key, long epoch, int number) {
+        return Optional.ofNullable(find(key)).filter((incarnation) -> incarnation.is(epoch, number));
     }
 
     /** Extend the member's lease, which allows children to run until the given time. */

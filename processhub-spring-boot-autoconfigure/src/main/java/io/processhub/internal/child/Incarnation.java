@@ -417,7 +417,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     public synchronized MigrationPause freezing() {
         if (this.freezing == null) {
-            this.freezing = new MigrationPause(this, this.executionState, this::state, this.host);
+            this.freezing = new MigrationPause(this, this.executionState);
         }
         return this.freezing;
     }

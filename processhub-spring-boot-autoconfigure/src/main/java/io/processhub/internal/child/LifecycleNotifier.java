@@ -30,7 +30,7 @@ final class LifecycleNotifier {
     }
 
     void starting() {
-        this.start = begin(ChildObserver.Step.START);
+        this.start = this.observer.begin(this.hubId, ChildObserver.Step.START, this.spec);
     }
 
     void started(@Nullable Throwable failure) {
@@ -41,7 +41,7 @@ final class LifecycleNotifier {
 
     synchronized void stopping() {
         if (this.stop == null && !this.ended) {
-            this.stop = begin(ChildObserver.Step.STOP);
+            this.stop = this.observer.begin(this.hubId, ChildObserver.Step.STOP, this.spec);
         }
     }
 
@@ -54,10 +54,6 @@ final class LifecycleNotifier {
     synchronized void ended() {
         this.ended = true;
         end(this.stop, null);
-    }
-
-    private ChildObserver.@Nullable EndCallback begin(ChildObserver.Step step) {
-        return this.observer.begin(this.hubId, step, this.spec);
     }
 
     private static void end(ChildObserver.@Nullable EndCallback ending, @Nullable Throwable failure) {

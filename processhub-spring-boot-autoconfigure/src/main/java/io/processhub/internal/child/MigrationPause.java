@@ -1,7 +1,5 @@
 package io.processhub.internal.child;
 
-import java.util.function.Supplier;
-
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.handover.StatefulBean;
@@ -12,7 +10,6 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.HandoverSettings;
-import io.processhub.internal.transaction.StateBinding;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -29,18 +26,14 @@ public final class MigrationPause {
 
     private final ExecutionState executionState;
 
-    private final Supplier<StateBinding> state;
-
     private final ChildHost host;
 
     private volatile Effect.@Nullable FreezeChild request;
 
-    MigrationPause(Incarnation incarnation, ExecutionState executionState, Supplier<StateBinding> state,
-            ChildHost host) {
+    MigrationPause(Incarnation incarnation, ExecutionState executionState) {
         this.incarnation = incarnation;
         this.executionState = executionState;
-        this.state = state;
-        this.host = host;
+        this.host = incarnation.host();
     }
 
     /**
@@ -48,7 +41,7 @@ public final class MigrationPause {
      * @param frozen called once the child has been asked to return from {@code run}
      */
     public void begin(Effect.FreezeChild freeze, Runnable frozen) {
-        if (!(this.state.get() instanceof HandoverBinding handover)
+        if (!(this.incarnation.state() instanceof HandoverBinding handover)
                 || handover.bean().isPrepared() && (freeze.forced() || !handover.bean().checksReadiness())) {
             pause(freeze, frozen);
             return;
@@ -108,7 +101,7 @@ public final class MigrationPause {
      */
     boolean handOverOrResume() throws InterruptedException {
         Effect.FreezeChild freeze = this.request;
-        if (freeze == null || !freeze.handover() || !(this.state.get() instanceof HandoverBinding handover)) {
+        if (freeze == null || !freeze.handover() || !(this.incarnation.state() instanceof HandoverBinding handover)) {
             return false;
         }
         HandoverBinding.Result handedOver = handover.handOver();

@@ -34,9 +34,7 @@ final class Calling {
         this.calls = new HubCalls(setup.hubId(), routes, setup.types().json(), setup.cluster(), member.executor(),
                 member.gate()::requireCalls, setup.observer(), member.firstNumber(),
                 setup.execution().maxQueuedBytes());
-
         this.notifications = new WatchNotifications(setup.watches(), setup.cluster());
-
     }
 
     private CallRoutes routesOfWorker() {

@@ -26,7 +26,7 @@ final class CallStartLatch {
      */
     private static final Duration SILENT_TYPE_TIMEOUT = Duration.ofMillis(10);
 
-    private @Nullable ChildMethods methods;
+    private final ChildMethods methods;
 
     /**
      * The {@link Time#nanos()} at which the wait ends, or {@code null} if the child is
@@ -43,10 +43,9 @@ final class CallStartLatch {
     private volatile boolean signaled;
 
     /** Make calls wait from now on, because {@code run} is about to be invoked. */
-    synchronized void arm(ChildMethods methods) {
+    CallStartLatch(ChildMethods methods) {
         this.methods = methods;
         this.readyBy = Time.nanos() + (methods.isSilent() ? SILENT_TYPE_TIMEOUT : READY_TIMEOUT).toNanos();
-        this.signaled = false;
     }
 
     /** Signal that the child is ready. */
@@ -59,9 +58,7 @@ final class CallStartLatch {
 
     private synchronized void ready() {
         this.readyBy = null;
-        if (this.methods != null) {
-            this.methods.setSilent(false);
-        }
+        this.methods.setSilent(false);
         notifyAll();
     }
 
@@ -74,9 +71,7 @@ final class CallStartLatch {
             }
             else {
                 this.readyBy = null;
-                if (this.methods != null) {
-                    this.methods.setSilent(true);
-                }
+                this.methods.setSilent(true);
             }
         }
     }

@@ -188,15 +188,11 @@ public final class Callee {
     }
 
     private synchronized boolean beginCompletion(Object token) {
-        boolean first = isPromised(token) && !this.completing.contains(token);
+        boolean first = this.pendingReplies.containsKey(token) && !this.completing.contains(token);
         if (first) {
             this.completing = LazyCollections.with(this.completing, token);
         }
         return first;
-    }
-
-    private synchronized boolean isPromised(Object token) {
-        return this.pendingReplies.containsKey(token);
     }
 
     synchronized boolean hasPromises() {

@@ -49,7 +49,6 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
 
     ChildIdentity forCall(MailboxWork call, ChildMailbox mailbox) {
         ChildIdentity thread = new ChildIdentity(this.monitor, this.key, call);
-
         thread.mailbox = mailbox;
         return thread;
     }

@@ -247,9 +247,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      * @see CallStartLatch
      */
     public void openWhenReady(Object bean, ChildMethods methods) {
-        CallStartLatch latch = new CallStartLatch();
-        latch.arm(methods);
-        this.startLatch = latch;
+        this.startLatch = new CallStartLatch(methods);
         open(bean, methods);
     }
 
@@ -431,8 +429,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      */
     public void end(Duration grace) {
         close();
-        boolean interrupted = !awaitQuiet(grace);
-        if (interrupted) {
+        if (!awaitQuiet(grace)) {
             interruptAll();
             awaitQuiet();
         }

@@ -222,16 +222,7 @@ public final class StandaloneChildRunner {
      */
     public StandaloneChildRunner(ChildSpec spec, ChildProcess<?> child, Class<?> type, Role role,
             @Nullable Object state) {
-        this(spec, child, type, role, state, List.of());
-    }
-
-    /**
-     * Create a runner for a child that has not started yet.
-     * @param modules the application's Jackson modules
-     */
-    public StandaloneChildRunner(ChildSpec spec, ChildProcess<?> child, Class<?> type, Role role,
-            @Nullable Object state, List<JacksonModule> modules) {
-        this(spec, Bean.of(child, type), role, state, modules, Time.WALL);
+        this(spec, Bean.of(child, type), role, state, List.of(), Time.WALL);
     }
 
     /**

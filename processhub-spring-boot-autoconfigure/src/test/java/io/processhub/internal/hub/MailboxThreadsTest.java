@@ -14,12 +14,9 @@ import io.processhub.MessageReceiver;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
-import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.IncomingCall;
-import io.processhub.internal.monitor.ExecutionMonitor;
-import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.state.TestStates;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
@@ -66,14 +63,13 @@ class MailboxThreadsTest {
     @Test
     void laterCallsAreExecutedAfterMailboxThreadDies() {
         AtomicBoolean scarce = new AtomicBoolean(true);
-        ChildMailbox mailbox = new ChildMailbox(new ChildIdentity(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
-                TestStates.stateless(KEY, () -> true, (calls) -> {
-                }, (call) -> {
-                    if (scarce.getAndSet(false)) {
-                        throw new IllegalStateException("for the first call");
-                    }
-                    return null;
-                }));
+        ChildMailbox mailbox = TestStates.mailbox(KEY, () -> true, (calls) -> {
+        }, (call) -> {
+            if (scarce.getAndSet(false)) {
+                throw new IllegalStateException("for the first call");
+            }
+            return null;
+        });
         MessageReceiver<Object> bean = (message) -> null;
         mailbox.open(bean, ChildMethods.of(ResolvableType.forInstance(bean)));
         assertThat(mailbox.offer(List.of(call(1), call(2)))).isTrue();

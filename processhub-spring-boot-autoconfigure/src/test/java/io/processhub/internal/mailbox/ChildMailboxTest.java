@@ -22,8 +22,6 @@ import io.processhub.MessageReceiver;
 import io.processhub.Role;
 import io.processhub.internal.call.IncomingCalls;
 import io.processhub.internal.json.ValueJson;
-import io.processhub.internal.monitor.ExecutionMonitor;
-import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.state.TestStates;
 import io.processhub.internal.time.Time;
@@ -106,10 +104,8 @@ class ChildMailboxTest {
     }
 
     private ChildMailbox open() {
-        ChildMailbox mailbox = new ChildMailbox(new ChildIdentity(new ExecutionMonitor(ExecutionSettings.DEFAULT), KEY),
-                TestStates.stateless(KEY, this.active::get, this.incomingCalls::returnCalls, (call) -> null));
-        this.here = mailbox;
-        return mailbox;
+        this.here = TestStates.mailbox(KEY, this.active::get, this.incomingCalls::returnCalls, (call) -> null);
+        return this.here;
     }
 
     private void call(long batch, long round, Object... messages) {

@@ -13,6 +13,8 @@ import io.processhub.internal.child.LeaseDeadline;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.logging.RepeatedFailures;
+import io.processhub.internal.mailbox.ChildIdentity;
+import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.ChildObserver;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.mailbox.MailboxOwner;
@@ -48,8 +50,8 @@ public final class TestStates {
         return binding;
     }
 
-    /** Return the operations of a mailbox whose bean has no stored state. */
-    public static MailboxOwner stateless(ChildKey key, BooleanSupplier active, Consumer<List<IncomingCall>> returned,
+    /** Return a mailbox whose bean has no stored state. */
+    public static ChildMailbox mailbox(ChildKey key, BooleanSupplier active, Consumer<List<IncomingCall>> returned,
             Function<MailboxWork, ChildObserver.@Nullable EndCallback> observer) {
         StateBinding binding = new StateBinding(
                 new StateBinding.Child(
@@ -58,9 +60,9 @@ public final class TestStates {
                         new RepeatedFailures(), () -> {
                         }));
         ReplyGate gate = new ReplyGate(() -> binding, InstantSource.system(), false);
-        RunningWork running = new MemberWork(new ExecutionMonitor(ExecutionSettings.DEFAULT), Duration.ofMinutes(10))
-            .track("test");
-        return new MailboxOwner() {
+        ExecutionMonitor monitor = new ExecutionMonitor(ExecutionSettings.DEFAULT);
+        RunningWork running = new MemberWork(monitor, Duration.ofMinutes(10)).track("test");
+        return new ChildMailbox(new ChildIdentity(monitor, key), new MailboxOwner() {
 
             @Override
             public RunningWork work() {
@@ -108,7 +110,7 @@ public final class TestStates {
             public void maintain(IncomingCall call) {
             }
 
-        };
+        });
     }
 
 }
