@@ -24,8 +24,10 @@ class EntityMemoryJvmTest {
 
     @Test
     void passivatedEntitiesOccupyNoMemory() throws IOException {
-        try (Bank bank = new Bank("entity-memory", List.of("-Xmx512m", "-Xms512m", "-XX:TieredStopAtLevel=4"),
-                "bank.idle=10m", "processhub.max-active-entities=3000")) {
+        // By default, a full collection leaves some garbage in place.
+        try (Bank bank = new Bank("entity-memory",
+                List.of("-Xmx512m", "-Xms512m", "-XX:TieredStopAtLevel=4", "-XX:MarkSweepDeadRatio=0"), "bank.idle=10m",
+                "processhub.max-active-entities=3000")) {
             bank.start();
             List<Long> early = callAndMeasure(bank, 0, ENTITIES / 10);
             List<Long> late = early;

@@ -66,7 +66,8 @@ class StateCopyTest {
     @ValueSource(booleans = { false, true })
     void deletionEndsALaterHistoryUnlessACallHasBegunIt(boolean called) {
         Lineage withoutCopy = new Lineage(300, 0, 2, 1, false).startedAs(!called, 0).withCalled(called);
-        StateCopy later = write(StateCopy.apply(new StateCommand.Open(new StateClaim(KEY, 0, 6, withoutCopy)), null), 1);
+        StateCopy later = write(StateCopy.apply(new StateCommand.Open(new StateClaim(KEY, 0, 6, withoutCopy)), null),
+                1);
 
         StateCopy merged = merge(delete(this.real, 200), later);
 
