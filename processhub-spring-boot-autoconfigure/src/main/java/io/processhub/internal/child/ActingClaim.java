@@ -128,11 +128,10 @@ public final class ActingClaim {
 
     private StateLoader loaderFor(Claim claim) {
         String type = this.spec.type();
-        Deletions deletions = this.host.deletions();
         return new StateLoader(new StateClaim(this.spec.key(), this.startId, claim.epoch()),
                 new StateLoader.Request(type, this.host.types().stateType(type) != null,
                         this.host.types().retention(type) != null, this.resumed || claim.epoch() != this.start.epoch(),
-                        this.stoppedAt, deletions.isCalled(this.spec.key()), deletions.isContinued(this.spec.key())),
+                        this.stoppedAt, this.host.deletions().isCalled(this.spec.key())),
                 this.host.checkpoints(), this.executionState, this::superseded);
     }
 

@@ -27,11 +27,6 @@ public interface Deletions {
         return false;
     }
 
-    /** Return whether the current activation only continues the entity's own work. */
-    default boolean isContinued(ChildKey entity) {
-        return false;
-    }
-
     /** Record that an instance was stopped while it had a stored state. */
     default void stoppedWithState(ChildKey entity) {
     }

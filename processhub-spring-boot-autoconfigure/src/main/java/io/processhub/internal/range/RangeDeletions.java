@@ -69,11 +69,6 @@ final class RangeDeletions implements Deletions {
     }
 
     @Override
-    public boolean isContinued(ChildKey entity) {
-        return this.uncalled.contains(entity);
-    }
-
-    @Override
     public void stoppedWithState(ChildKey entity) {
         if (!this.leased.getAsBoolean()) {
             this.expectingState.put(entity, this.clock.instant());

@@ -55,10 +55,9 @@ public final class StateLoader {
      * @param resumed whether it has run before, so that a state is expected
      * @param stoppedAt when it was last stopped, or 0
      * @param called whether a call has activated it
-     * @param continued whether the hub has activated it to continue its own work
      */
     public record Request(String type, boolean transactional, boolean stampsWrites, boolean resumed, long stoppedAt,
-            boolean called, boolean continued) {
+            boolean called) {
     }
 
     /**
@@ -88,7 +87,7 @@ public final class StateLoader {
         return CompletableFuture.completedFuture(this.checkpoints.store()).thenCompose((stores) -> {
             Lineage lineage = stores.mapOf(this.request.type())
                 .newLineage(this.owner.needsLease())
-                .startedAs(this.request.resumed() || this.request.continued(), this.request.stoppedAt())
+                .startedAs(this.request.resumed(), this.request.stoppedAt())
                 .withCalled(this.request.called());
             this.newOrigin = (this.newOrigin != 0) ? this.newOrigin : lineage.origin();
             return stores.open(this.request.type(), this.claim.with(lineage), this.request.transactional());

@@ -57,12 +57,8 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
         return new Lineage(time, time, this.opener, this.cluster, this.leased);
     }
 
-    /**
-     * Return whether a deletion ends this history. That includes a later history which
-     * only continues the entity, on a side of a partition that had no copy of it.
-     */
     public boolean predates(long deletion) {
-        return deletion > 0 && (this.origin < deletion || this.resumed && !this.called && this.deletedAt < deletion);
+        return deletion > 0 && this.origin < deletion;
     }
 
     /**

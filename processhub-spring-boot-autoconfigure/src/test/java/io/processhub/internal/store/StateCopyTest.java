@@ -62,20 +62,6 @@ class StateCopyTest {
             });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = { false, true })
-    void deletionEndsALaterHistoryUnlessACallHasBegunIt(boolean called) {
-        Lineage withoutCopy = new Lineage(300, 0, 2, 1, false).startedAs(!called, 0).withCalled(called);
-        StateCopy later = write(StateCopy.apply(new StateCommand.Open(new StateClaim(KEY, 0, 6, withoutCopy)), null),
-                1);
-
-        StateCopy merged = merge(delete(this.real, 200), later);
-
-        assertThat(merged.hasContent()).isEqualTo(called);
-        assertThat(merged.lineage().isDeleted()).isEqualTo(!called);
-        assertThat(merged.isOpenedBy(6, later.lineage())).isEqualTo(called);
-    }
-
     @Test
     void runningInstanceContinuesItsHistoryAfterItsEntryWasLost() {
         StateCopy merged = merge(this.real, StateCopy.apply(next(this.real, 43), null));
