@@ -2,6 +2,9 @@ package io.processhub.internal.entity;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -175,7 +178,13 @@ final class BankMember {
             case "active" -> String.valueOf(context.getBean(LocalHub.class).activeEntities());
             case "heap" -> {
                 System.gc();
-                yield String.valueOf(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+                // The current usage would include the threads' new allocation buffers.
+                yield String.valueOf(ManagementFactory.getMemoryPoolMXBeans()
+                    .stream()
+                    .map(MemoryPoolMXBean::getCollectionUsage)
+                    .filter(Objects::nonNull)
+                    .mapToLong(MemoryUsage::getUsed)
+                    .sum());
             }
             default -> throw new IllegalArgumentException(words[0]);
         };
