@@ -91,8 +91,8 @@ public final class MembershipHandshake {
     }
 
     /** Reconcile again, unless the hello of every node has already caused that. */
-    private void endWaitForReturns() {
-        if (this.member.membership().others().size() < this.member.membership().otherNodes().size()) {
+    private void endWaitForReturns(List<String> awaited) {
+        if (!this.member.membership().others().stream().map(Member::node).toList().containsAll(awaited)) {
             this.changed.run();
         }
     }
@@ -120,7 +120,8 @@ public final class MembershipHandshake {
         if (!this.voting.isRequired() && !formerNodes.containsAll(this.member.membership().otherNodes())
                 && this.member.membership().missesMember(Instant.EPOCH)) {
             this.member.membership().expectReturns(this.member.now());
-            this.member.later(MembershipView.RETURN_TIME, this::endWaitForReturns);
+            List<String> awaited = this.member.membership().otherNodes();
+            this.member.later(MembershipView.RETURN_TIME, () -> endWaitForReturns(awaited));
         }
         this.member.membership()
             .otherNodes()

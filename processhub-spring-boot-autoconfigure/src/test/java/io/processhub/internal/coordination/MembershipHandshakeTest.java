@@ -39,17 +39,21 @@ class MembershipHandshakeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = { true, false })
-    void claimsOfALostMemberWaitBrieflyForTheHelloOfANewNode(boolean returns) {
+    @ValueSource(strings = { "returns", "stays silent", "leaves" })
+    void claimsOfALostMemberWaitBrieflyForTheHelloOfANewNode(String node) {
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.nodes(A);
         one.advance(Duration.ofSeconds(1));
         one.nodes(A, B);
         one.runsOn(B, 10);
+        boolean returns = node.equals("returns");
         if (returns) {
             one.receive(hello(B));
         }
         assertThat(one.take(Effect.CallMap.class)).isEmpty();
+        if (node.equals("leaves")) {
+            one.nodes(A);
+        }
         one.tickAfter(MembershipView.RETURN_TIME);
         assertThat(one.take(Effect.CallMap.class)).flatExtracting(Effect.CallMap::commands)
             .filteredOn(RegistryCommand.Take.class::isInstance)
