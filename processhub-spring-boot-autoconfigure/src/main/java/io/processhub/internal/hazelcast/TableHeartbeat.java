@@ -108,8 +108,9 @@ final class TableHeartbeat implements AutoCloseable {
             .map((peer) -> peer.row().entry().id())
             .limit(MAX_DELETIONS)
             .toList();
-        if (!stale.isEmpty()) {
-            this.foundStale = true;
+        this.foundStale |= !stale.isEmpty();
+        // Until this member has joined, others that start need this sign of a restore.
+        if (!stale.isEmpty() && !node.isEmpty()) {
             this.table.delete(stale);
         }
     }
