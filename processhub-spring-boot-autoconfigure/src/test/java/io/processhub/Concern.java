@@ -39,8 +39,10 @@ enum Concern {
             "Scheduler", "MemberContext",
             // Its checks are too many for a member's scheduler, and outlast the member.
             "DeferredInterrupt",
-            // These begin before the hubs, and can block on Hazelcast or the database.
-            "ClusterRecovery", "TableHeartbeat"),
+            // These serve Hazelcast's member, and can block on Hazelcast or the database.
+            "ClusterRecovery", "ClusterWatch", "TableHeartbeat",
+            // The application's listeners can block, and busy children must not delay it.
+            "ClusterReadiness"),
 
     // The owners of thread-bound values.
     THREAD_LOCAL((target) -> is(target, "<init>|withInitial|newInstance", ThreadLocal.class, ScopedValue.class),

@@ -94,8 +94,8 @@ final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener
                     || lacksQuorum && (members.problem() != null || members.hasOutsiders()
                             || hubs.stream().anyMatch(LocalHub::isMerging)),
                     Objects.requireNonNull(availability));
-        }).blocking();
-        this.monitor = (availability != null) ? job.start(Scheduler.WATCHDOG, INTERVAL) : job;
+        });
+        this.monitor = (availability != null) ? job.start(new Scheduler("processhub-readiness"), INTERVAL) : job;
     }
 
     private static boolean isJoining(LocalHub hub, DatabaseDirectory members) {

@@ -63,6 +63,7 @@ import io.processhub.internal.store.jdbc.CustomStores;
 import io.processhub.internal.store.jdbc.JdbcPresenceTable;
 import io.processhub.internal.store.jdbc.PrimaryServer;
 import io.processhub.internal.store.jdbc.SqlExecutor;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
@@ -275,7 +276,7 @@ public final class HubBeans {
     }
 
     private Clock clock() {
-        return this.application.clock().getIfUnique(Clock::systemUTC);
+        return this.application.clock().getIfUnique(() -> Time.WALL);
     }
 
     HubSettings settings() {

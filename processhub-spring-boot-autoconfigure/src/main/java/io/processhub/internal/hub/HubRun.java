@@ -14,7 +14,6 @@ import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.time.MonotonicClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,7 +72,7 @@ final class HubRun {
         try {
             this.participation.start(before, waits, this::end);
         }
-        catch (HubStartException ex) {
+        catch (RuntimeException | Error ex) {
             this.work.stop();
             throw ex;
         }
@@ -95,9 +94,13 @@ final class HubRun {
      * all have stopped, at most a few seconds after the timeout.
      */
     void stop(Duration timeout) throws InterruptedException {
-        this.participation.stop(timeout);
-        this.setup.arbiter().release();
-        this.work.stop();
+        try {
+            this.participation.stop(timeout);
+            this.setup.arbiter().release();
+        }
+        finally {
+            this.work.stop();
+        }
         failAll();
         this.member.executor().shutdown();
     }

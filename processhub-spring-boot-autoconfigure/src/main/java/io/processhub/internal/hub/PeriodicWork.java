@@ -88,7 +88,9 @@ final class PeriodicWork {
         this.undefinedTypes = new UndefinedTypes(setup.states().store(), setup.states().entities().clock(),
                 member.view().records(), () -> member.view().knowsAllNodes() ? member.view().members() : List.of(),
                 member.locator()::isUndefined);
-        this.conversion = Job.onDemand(Job.TICK, "convert the ranges", conversion()::convert).orEvery(SECOND);
+        this.conversion = Job.onDemand(Job.TICK, "convert the ranges", conversion()::convert)
+            .orEvery(SECOND)
+            .blocking();
     }
 
     /** Start the jobs that every member has. */
@@ -122,7 +124,9 @@ final class PeriodicWork {
         start(this.hosting.ranges().job());
         start(this.conversion);
         if (this.host.lease().isRequired()) {
-            start(Job.onDemand(Job.TICK, "start the remaining ranges", starter()::startNext).orEvery(SECOND));
+            start(Job.onDemand(Job.TICK, "start the remaining ranges", starter()::startNext)
+                .orEvery(SECOND)
+                .blocking());
         }
         start(this.entityRequests.directory().counts().job());
         startPolling(types);

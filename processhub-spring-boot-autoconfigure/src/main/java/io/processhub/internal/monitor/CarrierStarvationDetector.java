@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.time.RunningClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -46,6 +46,8 @@ public final class CarrierStarvationDetector implements Runnable {
 
     private volatile Map<ChildKey, String> found = Map.of();
 
+    private final RunningClock clock = new RunningClock(Duration.ofSeconds(1));
+
     private int runs;
 
     /**
@@ -69,7 +71,7 @@ public final class CarrierStarvationDetector implements Runnable {
 
     @Override
     public void run() {
-        long now = Time.runningNanos();
+        long now = this.clock.nanos();
         this.suspects.replaceAll((thread, suspect) -> check(thread, suspect, now));
         this.suspects.entrySet().removeIf((entry) -> !entry.getValue().carrier().equals(carrier(entry.getKey())));
         this.seen.forEach((thread, key) -> suspect(key, thread, now));

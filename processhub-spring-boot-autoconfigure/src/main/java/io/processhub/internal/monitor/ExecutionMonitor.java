@@ -16,7 +16,7 @@ import io.processhub.internal.monitor.ExecutionSettings.OnBlocked;
 import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.time.RunningClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -43,6 +43,8 @@ public final class ExecutionMonitor {
     private final AtomicLong queuedBytes = new AtomicLong();
 
     private volatile List<Watch> blocked = List.of();
+
+    private final RunningClock clock = new RunningClock(Duration.ofSeconds(1));
 
     private final RepeatedFailures failures = new RepeatedFailures();
 
@@ -130,7 +132,7 @@ public final class ExecutionMonitor {
     }
 
     private void reportBlocked() {
-        long now = Time.runningNanos();
+        long now = this.clock.nanos();
         // Report an operation only if two checks have seen it, in case its timeout is
         // shorter than a pause counts.
         List<Watch> overdue = this.watches.stream()
@@ -191,7 +193,7 @@ public final class ExecutionMonitor {
 
         private final Thread thread = Thread.currentThread();
 
-        private final long since = Time.runningNanos();
+        private final long since = ExecutionMonitor.this.clock.nanos();
 
         private final long blockedAfter;
 
@@ -208,7 +210,8 @@ public final class ExecutionMonitor {
 
         private BlockedCode describe() {
             return new BlockedCode(this.key.value(), this.operation,
-                    Duration.ofNanos(Time.runningNanos() - this.since).toSeconds(), Threads.stack(this.thread));
+                    Duration.ofNanos(ExecutionMonitor.this.clock.nanos() - this.since).toSeconds(),
+                    Threads.stack(this.thread));
         }
 
         /**

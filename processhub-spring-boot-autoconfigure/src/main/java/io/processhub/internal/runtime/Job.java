@@ -2,6 +2,7 @@ package io.processhub.internal.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +88,7 @@ public final class Job {
 
     public synchronized Job start(Scheduler on, Duration delay) {
         this.scheduler = on;
-        this.classLoader = Thread.currentThread().getContextClassLoader();
+        this.classLoader = this.blocking ? Thread.currentThread().getContextClassLoader() : null;
         this.due = null;
         runWithin(delay);
         return this;
@@ -113,17 +114,18 @@ public final class Job {
             time = Math.floorDiv(time + step / 2, step) * step;
         }
         if (this.due == null || time - this.due < 0) {
-            this.due = time;
-            enqueue();
+            enqueue(time);
         }
         this.awake |= delay.compareTo(this.interval) <= 0;
     }
 
-    private void enqueue() {
-        if (this.scheduler != null && this.due != null && !this.running) {
-            long number = ++this.entry;
-            this.scheduler.at(this.due, () -> begin(number));
+    private void enqueue(Long time) {
+        if (this.scheduler != null && !this.running) {
+            long number = this.entry + 1;
+            this.scheduler.at(time, () -> begin(number));
+            this.entry = number;
         }
+        this.due = time;
     }
 
     private void begin(long number) {
@@ -133,6 +135,7 @@ public final class Job {
             if (owner == null || number != this.entry) {
                 return;
             }
+            this.entry++;
             this.running = true;
             this.due = null;
             this.awake = false;
@@ -164,9 +167,24 @@ public final class Job {
         end(repeats ? this.interval : this.idleInterval, begin);
     }
 
-    private synchronized void end(@Nullable Duration pause, long begin) {
+    /** A full heap must not end a job, least of all the one that detects its effects. */
+    private void end(@Nullable Duration pause, long begin) {
+        while (true) {
+            try {
+                scheduleNext(pause, begin);
+                return;
+            }
+            catch (OutOfMemoryError ex) {
+                LockSupport.parkNanos(TICK.toNanos());
+            }
+        }
+    }
+
+    private synchronized void scheduleNext(@Nullable Duration pause, long begin) {
         this.running = false;
-        enqueue();
+        if (this.due != null) {
+            enqueue(this.due);
+        }
         if (pause != null) {
             // A slow run shortens the pause by up to a half.
             runWithin(pause.minusNanos(Math.min(Time.nanos() - begin, pause.toNanos() / 2)));

@@ -17,6 +17,7 @@ import io.processhub.HubScheduled;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ScheduleKeys;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.SpringChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,7 +95,7 @@ public final class HubSchedules implements SmartInitializingSingleton, Scheduled
     }
 
     InstantSource clock() {
-        return this.clock.getIfUnique(Clock::systemUTC);
+        return this.clock.getIfUnique(() -> Time.WALL);
     }
 
     public List<ScheduleStats> stats() {

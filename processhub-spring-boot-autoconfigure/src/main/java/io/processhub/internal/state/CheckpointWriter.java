@@ -22,6 +22,7 @@ import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StateStore;
+import io.processhub.internal.time.RunningClock;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -336,14 +337,14 @@ public final class CheckpointWriter {
     /** Wait until a condition holds or the writer is idle. An interrupt stays pending. */
     private void await(BooleanSupplier done, Duration timeout, boolean interruptible) {
         // A pause of this JVM does not count against the store.
-        long end = Time.runningNanos() + timeout.toNanos();
+        RunningClock clock = new RunningClock(RunningClock.STEP);
         boolean interrupted = false;
         this.permit.beginUrgent();
         CompletableFuture<?> next;
-        while (!(interrupted && interruptible) && Time.runningNanos() - end < 0
+        while (!(interrupted && interruptible) && clock.nanos() < timeout.toNanos()
                 && (next = nextProgress(done)) != null) {
             try {
-                awaitProgress(next, end - Time.runningNanos(), timeout);
+                awaitProgress(next, timeout.toNanos() - clock.nanos(), timeout);
             }
             catch (InterruptedException ex) {
                 interrupted = true;
@@ -369,7 +370,7 @@ public final class CheckpointWriter {
     private static void awaitProgress(CompletableFuture<?> next, long nanosLeft, Duration timeout)
             throws InterruptedException {
         if (nanosLeft < SharedWakeUp.DELAY_NANOS || timeout.toNanos() - nanosLeft > SharedWakeUp.DELAY_NANOS) {
-            awaitResponse(next, Duration.ofNanos(Math.min(nanosLeft, Time.READ_INTERVAL.toNanos())));
+            awaitResponse(next, Duration.ofNanos(Math.min(nanosLeft, RunningClock.STEP.toNanos())));
             return;
         }
         WAKE_UP.add(next);

@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast.delivery;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -60,6 +61,9 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
 
     private final Job endWatch = Job.onDemand(Job.TICK, "check that Hazelcast is running", this::checkRunning);
 
+    /** Notifies the listener, which takes too long for the watchdog. */
+    private final Scheduler notifier = new Scheduler("processhub-end-watch");
+
     private String lastSelf = "";
 
     private List<String> lastNodes = List.of();
@@ -89,13 +93,19 @@ final class ClusterWatch implements MembershipListener, LifecycleListener {
      * memory.
      */
     private boolean checkRunning() {
+        if (!this.hazelcast.getLifecycleService().isRunning() || this.merging && this.mergesStaleMaps) {
+            this.notifier.after(Duration.ZERO, this::publishSilentChange);
+        }
+        return !this.closed;
+    }
+
+    private void publishSilentChange() {
         if (!this.hazelcast.getLifecycleService().isRunning()) {
             publishShutdown("Hazelcast has shut down unexpectedly, possibly because it ran out of memory");
         }
         else if (this.merging && this.mergesStaleMaps && hasRejoined()) {
             publishNodesAfterMerge();
         }
-        return !this.closed;
     }
 
     private synchronized boolean hasRejoined() {

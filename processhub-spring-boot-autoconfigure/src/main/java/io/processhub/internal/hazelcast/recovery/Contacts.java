@@ -10,7 +10,7 @@ import java.util.Set;
 import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.time.RunningClock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,9 @@ final class Contacts {
 
     private Map<Member, Contact> contacts = Map.of();
 
-    private long updatedAt = Time.runningNanos();
+    private final RunningClock clock = new RunningClock(Duration.ofMillis(250));
+
+    private long updatedAt;
 
     private record Contact(@Nullable Long lastRead, long silent, long disconnected) {
 
@@ -48,7 +50,7 @@ final class Contacts {
     }
 
     void update() {
-        long now = Time.runningNanos();
+        long now = this.clock.nanos();
         long step = now - this.updatedAt;
         this.updatedAt = now;
         Map<Member, Contact> next = new LinkedHashMap<>();

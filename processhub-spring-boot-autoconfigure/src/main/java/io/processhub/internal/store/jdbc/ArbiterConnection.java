@@ -22,6 +22,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.jdbc.PrimaryServer.Tracked;
+import io.processhub.internal.time.RunningClock;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,7 +82,7 @@ final class ArbiterConnection {
             FutureTask<@Nullable ArbiterRecord> task = new FutureTask<>(attempt::run);
             this.threads.execute(task);
             try {
-                result.complete(Time.await(task, timeout));
+                result.complete(RunningClock.await(task, timeout));
             }
             catch (ExecutionException ex) {
                 result.completeExceptionally(Objects.requireNonNullElse(ex.getCause(), ex));

@@ -21,7 +21,7 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.time.RunningClock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -167,7 +167,7 @@ final class ServerSessions {
         CHECK.lock();
         try {
             Threads.virtual("processhub-session-check").start(query);
-            return Optional.of(Time.await(query, INTERVAL));
+            return Optional.of(RunningClock.await(query, INTERVAL));
         }
         catch (ExecutionException | TimeoutException ex) {
             log.debug("Failed to inspect the database server.", ex);

@@ -21,6 +21,7 @@ import javax.sql.DataSource;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.RunningClock;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
@@ -147,10 +148,10 @@ public final class SqlExecutor {
         Future<T> result = this.threads.submit(() -> operation.runWithRetry(work));
         try {
             try {
-                return Time.await(result, this.limit);
+                return RunningClock.await(result, this.limit);
             }
             catch (TimeoutException ex) {
-                return Time.await(result,
+                return RunningClock.await(result,
                         operation.extraTime().plus((operation.commits.get() > 0) ? commitGrace : Duration.ZERO));
             }
         }

@@ -1,0 +1,20 @@
+package io.processhub.internal.time;
+
+import java.time.Duration;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RunningClockTest {
+
+    @Test
+    void pauseCountsAsOneStep() {
+        RunningClock clock = new RunningClock(Duration.ofMinutes(1));
+
+        Time.advance(Duration.ofHours(1));
+
+        assertThat(Duration.ofNanos(clock.nanos())).hasMinutes(1);
+    }
+
+}
