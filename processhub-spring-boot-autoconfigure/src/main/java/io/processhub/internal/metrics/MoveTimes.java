@@ -2,9 +2,7 @@ package io.processhub.internal.metrics;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
-import io.micrometer.core.instrument.FunctionTimer;
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.time.Time;
@@ -53,12 +51,6 @@ final class MoveTimes {
 
     synchronized double nanos() {
         return this.nanos;
-    }
-
-    FunctionTimer.Builder<MoveTimes> timer() {
-        return FunctionTimer
-            .builder("processhub.migration", this, MoveTimes::arrived, MoveTimes::nanos, TimeUnit.NANOSECONDS)
-            .description("Planned moves to this member, timed from the new claim until the child runs");
     }
 
 }
