@@ -25,7 +25,6 @@ import io.processhub.internal.actuate.Query;
 import io.processhub.internal.actuate.RejectedRequestException;
 import io.processhub.internal.actuate.SanitizedValues;
 import io.processhub.internal.actuate.StateView;
-import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.schedule.ScheduleStatus;
 import org.jspecify.annotations.Nullable;
 
@@ -242,8 +241,7 @@ public final class ProcessHubEndpoint {
             case "entity" -> EntityView.find(hub, query, values(context));
             case "messages" -> new MessageOperations(hub).list(query, values(context));
             case "summary" -> HubSummary.of(hub, this.moves.of(hub.id()));
-            default -> throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
-                    "part: " + part + " (expected: one of " + PARTS + ")" + Suggestion.didYouMean(part, PARTS));
+            default -> throw RejectedRequestException.unknown("part", part, PARTS);
         };
     }
 
@@ -299,7 +297,7 @@ public final class ProcessHubEndpoint {
         int status = DONE.contains(operation) ? OK : ACCEPTED;
         WebEndpointResponse<Object> answer = EndpointResponses.of(status, () -> {
             OperatedHub named = find(hub);
-            return named.localHub().runAsOperator(AuditTrail.name(context), () -> switch (operation) {
+            return named.hub().runAsOperator(AuditTrail.name(context), () -> switch (operation) {
                 case "retry-message" -> new MessageOperations(named).retry(id);
                 case "discard-message" -> new MessageOperations(named).discard(id, slot);
                 case "retry-dead-letters" -> new MessageOperations(named).retryAll(search, values(context));
@@ -371,8 +369,7 @@ public final class ProcessHubEndpoint {
         return this.hubs.stream()
             .filter((hub) -> hub.id().equals(id))
             .findFirst()
-            .orElseThrow(() -> new RejectedRequestException(RejectedRequestException.NOT_FOUND,
-                    "hub: " + id + " (expected: one of " + known + ")" + Suggestion.didYouMean(id, known)));
+            .orElseThrow(() -> RejectedRequestException.unknown("hub", id, known));
     }
 
 }

@@ -17,15 +17,9 @@ import org.springframework.context.ApplicationEventPublisher;
  * Publishes operator actions, including rejected ones, as audit events with types such as
  * {@code PROCESSHUB_STOP}.
  */
-public final class AuditTrail {
+public record AuditTrail(ApplicationEventPublisher publisher) {
 
     private static final String ANONYMOUS = "anonymous";
-
-    private final ApplicationEventPublisher publisher;
-
-    public AuditTrail(ApplicationEventPublisher publisher) {
-        this.publisher = publisher;
-    }
 
     /**
      * The parameters of an operator action, as they were given.
@@ -65,9 +59,6 @@ public final class AuditTrail {
         if (answer.getBody() instanceof Problem problem) {
             // The reason why a state was rejected can quote that state.
             data.put("refused", operation.equals("replace-state") ? problem.title() : problem.detail());
-        }
-        else if (answer.getBody() instanceof EndedChild.EndedProblem problem) {
-            data.put("refused", problem.detail());
         }
         this.publisher.publishEvent(new AuditApplicationEvent(name(context), type(operation), data));
     }

@@ -65,9 +65,9 @@ public record ChildDetails(String id, String type, String state, @Nullable Objec
     }
 
     private static List<BlockedCode> blocked(OperatedHub hub, ChildKey key) {
-        List<BlockedCode> local = hub.localHub().monitor().blocked(key::equals, MAX_STACKS);
+        List<BlockedCode> local = hub.hub().monitor().blocked(key::equals, MAX_STACKS);
         return !local.isEmpty() ? local
-                : hub.localHub()
+                : hub.hub()
                     .stalls()
                     .stream()
                     .flatMap((report) -> report.blocked().stream())

@@ -85,8 +85,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
      * if it is stuck, that is, if it keeps running after its grace period.
      */
     public static Optional<ChildRecord> find(OperatedHub hub, ChildKey key) {
-        return Optional.ofNullable(hub.localHub().registry().row(key))
-            .filter((row) -> !row.isRemoved() || isStuck(row));
+        return Optional.ofNullable(hub.hub().registry().row(key)).filter((row) -> !row.isRemoved() || isStuck(row));
     }
 
     private static boolean isStuck(ChildRecord row) {
@@ -110,7 +109,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
             }
         };
         rows(hub, query).forEach(look);
-        hub.localHub().registry().forEachRecord((row) -> {
+        hub.hub().registry().forEachRecord((row) -> {
             if (row.isRemoved() && isStuck(row) && (query.tag() == null || row.spec().tags().contains(query.tag()))) {
                 look.accept(row);
             }
@@ -127,7 +126,7 @@ public record ChildPage(List<Row> children, @Nullable String next) {
             return hub.hub().registry().list(null, query.afterOrFirst(), query.pageSize() + 1);
         }
         List<ChildRecord> all = new ArrayList<>();
-        StatusOverlayRegistry registry = hub.localHub().registry();
+        StatusOverlayRegistry registry = hub.hub().registry();
         String state = query.stateFilter();
         if (state == null || state.equals(Claim.State.RUNNING.name())) {
             registry.forEachRecord(all::add);

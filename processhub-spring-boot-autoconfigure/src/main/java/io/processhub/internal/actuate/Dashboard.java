@@ -23,8 +23,12 @@ import org.springframework.util.MimeType;
  * The dashboard's path segment takes the place of a hub ID. It contains {@code @}, which
  * a hub ID cannot, so it never hides a hub. The page is also served at {@value #ALIAS},
  * unless a hub has that ID.
+ *
+ * @param hubs the IDs of the application's hubs
+ * @param writable whether the endpoint's access is unrestricted
+ * @param headers adds headers to the current response
  */
-public final class Dashboard {
+public record Dashboard(List<String> hubs, boolean writable, Headers headers) {
 
     static final String SEGMENT = "@dashboard";
 
@@ -43,12 +47,6 @@ public final class Dashboard {
     private static final Pattern FILE = Pattern.compile("[a-z-]+\\.(js|css)");
 
     private static final Map<String, String> TYPES = Map.of("js", "text/javascript", "css", "text/css");
-
-    private final List<String> hubs;
-
-    private final boolean writable;
-
-    private final Headers headers;
 
     /**
      * What the page needs to know before it shows a hub.
@@ -72,16 +70,8 @@ public final class Dashboard {
 
     }
 
-    /**
-     * Create the dashboard.
-     * @param hubs the IDs of the application's hubs
-     * @param writable whether the endpoint's access is unrestricted
-     * @param headers adds headers to the current response
-     */
-    public Dashboard(List<String> hubs, boolean writable, Headers headers) {
-        this.hubs = List.copyOf(hubs);
-        this.writable = writable;
-        this.headers = headers;
+    public Dashboard {
+        hubs = List.copyOf(hubs);
     }
 
     /** Return whether the first path segment is the dashboard's. */

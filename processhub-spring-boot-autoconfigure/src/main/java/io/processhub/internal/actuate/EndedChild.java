@@ -1,7 +1,5 @@
 package io.processhub.internal.actuate;
 
-import java.util.Optional;
-
 import io.processhub.ChildEnding;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -27,18 +25,12 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
 
     /** Return how a child ended, or reject the request if that is unknown. */
     public static EndedChild find(OperatedHub hub, ChildKey key) {
-        Optional<ChildEnding> ending;
-        try {
-            ending = HubActions.await(hub.hub().ended(key));
-        }
-        catch (ProcessHubException ex) {
-            throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE, String.valueOf(ex.getMessage()));
-        }
-        return ending.map(EndedChild::of)
-            .orElseThrow(() -> new RejectedRequestException(RejectedRequestException.NOT_FOUND,
-                    (hub.hub().registry().find(key).isPresent() || hub.storedEntity(key) != null)
-                            ? "child '" + key + "' has not ended"
-                            : "no child '" + key + "' is known to have ended; endings are retained for ten minutes"));
+        return HubActions.await(hub.hub().ended(key))
+            .map(EndedChild::of)
+            .orElseThrow(() -> RejectedRequestException
+                .notFound((hub.hub().registry().find(key).isPresent() || hub.storedEntity(key) != null)
+                        ? "child '" + key + "' has not ended"
+                        : "no child '" + key + "' is known to have ended; endings are retained for ten minutes"));
     }
 
     /**
@@ -49,12 +41,10 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
     public static RejectedRequestException notFound(OperatedHub hub, ChildKey key) {
         ChildEnding ending = lookUp(hub, key);
         if (hub.storedEntity(key) != null) {
-            return new RejectedRequestException(RejectedRequestException.CONFLICT,
+            return RejectedRequestException.conflict(
                     "entity '" + key + "' is passivated, so it has no instance to act on. The next call activates it.");
         }
-        return (ending == null)
-                ? new RejectedRequestException(RejectedRequestException.NOT_FOUND,
-                        new ChildError.NotFound(key).message())
+        return (ending == null) ? RejectedRequestException.notFound(new ChildError.NotFound(key).message())
                 : new RejectedRequestException("child '" + key + "' has ended: " + ending.description(), of(ending));
     }
 
@@ -70,12 +60,6 @@ public record EndedChild(String id, String type, ChildEnding.Outcome outcome, @N
             // The ending only adds detail, so the response stays 404 without it.
             return null;
         }
-    }
-
-    /**
-     * A {@link Problem} that concerns a child that has ended.
-     */
-    public record EndedProblem(String title, int status, String detail, EndedChild ended) {
     }
 
 }

@@ -3,6 +3,7 @@ package io.processhub.internal.actuate;
 import java.util.function.Supplier;
 
 import io.processhub.ProcessHubException;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.util.MimeType;
@@ -26,21 +27,19 @@ public final class EndpointResponses {
             return new WebEndpointResponse<>(body.get(), status);
         }
         catch (RejectedRequestException ex) {
-            EndedChild ended = ex.ended();
-            return (ended == null) ? problem(ex.status(), ex)
-                    : new WebEndpointResponse<>(new EndedChild.EndedProblem(title(ex.status()), ex.status(),
-                            String.valueOf(ex.getMessage()), ended), ex.status(), PROBLEM);
+            return problem(ex.status(), ex, ex.ended());
         }
         catch (ProcessHubException ex) {
-            return problem(RejectedRequestException.UNAVAILABLE, ex);
+            return problem(RejectedRequestException.UNAVAILABLE, ex, null);
         }
         catch (IllegalArgumentException ex) {
-            return problem(BAD_REQUEST, ex);
+            return problem(BAD_REQUEST, ex, null);
         }
     }
 
-    private static WebEndpointResponse<Object> problem(int status, RuntimeException reason) {
-        Problem problem = new Problem(title(status), status, String.valueOf(reason.getMessage()));
+    private static WebEndpointResponse<Object> problem(int status, RuntimeException reason,
+            @Nullable EndedChild ended) {
+        Problem problem = new Problem(title(status), status, String.valueOf(reason.getMessage()), ended);
         return new WebEndpointResponse<>(problem, status, PROBLEM);
     }
 

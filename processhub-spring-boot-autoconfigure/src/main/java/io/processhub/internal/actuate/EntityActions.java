@@ -32,20 +32,20 @@ public record EntityActions(OperatedHub hub, @Nullable String type, @Nullable St
         if (json.contains(mask) && !Objects.toString(shown.text(), "").contains(mask)) {
             throw Query.invalid("json", "contains the mask " + mask, "the actual values", "");
         }
-        this.hub.localHub().logRequest("replace the state of " + stored.key());
+        this.hub.hub().logRequest("replace the state of " + stored.key());
         EntityMaintenance.Result result = HubActions
-            .await(this.hub.localHub().replaceState(stored.key(), new EntityMaintenance.Replacement(revision, json)));
+            .await(this.hub.hub().replaceState(stored.key(), new EntityMaintenance.Replacement(revision, json)));
         return switch (result.outcome()) {
             case DONE -> Map.of("replaced", stored.key().value());
             case INVALID -> throw new IllegalArgumentException("The new state is invalid: " + result.problem());
-            case CHANGED -> throw new RejectedRequestException(RejectedRequestException.CONFLICT,
+            case CHANGED -> throw RejectedRequestException.conflict(
                     "The state has changed since it was read, so it was not replaced. Read it again and repeat the change.");
         };
     }
 
     public Object delete() {
         ChildKey key = EntityView.require(this.hub, this.type, this.id).key();
-        this.hub.localHub().logRequest("delete " + key);
+        this.hub.hub().logRequest("delete " + key);
         HubActions.await(this.hub.operations()
             .deleteEntity(Object.class, EntityKeys.id(key),
                     CallOptions.defaults().withEntityType(EntityKeys.type(key))));

@@ -43,11 +43,11 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
     }
 
     public static Page list(OperatedHub hub, Query query, SanitizedValues values) {
-        StateReader.Page page = hub.localHub()
+        StateReader.Page page = hub.hub()
             .states()
             .list(requireType(hub, query.type()), Objects.toString(query.prefix(), ""), query.after(),
                     query.pageSize());
-        Map<ChildKey, Optional<ChildRecord>> active = hub.localHub()
+        Map<ChildKey, Optional<ChildRecord>> active = hub.hub()
             .registry()
             .findEntities(page.entities().stream().map(EntityCatalog.Listed::key).toList());
         return new Page(page.entities()
@@ -63,14 +63,12 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
 
     /** Return an entity that is stored or active, or reject the request. */
     static EntityCatalog.Listed require(OperatedHub hub, @Nullable String type, @Nullable String id) {
-        if (id == null) {
-            throw Query.invalid("id", "not set", "the ID of an entity", "");
-        }
-        ChildKey key = EntityKeys.of(requireType(hub, type), id);
+        String given = Query.required("id", id, "the ID of an entity");
+        ChildKey key = EntityKeys.of(requireType(hub, type), given);
         EntityCatalog.Listed stored = hub.storedEntity(key);
         if (stored == null && hub.hub().registry().find(key).isEmpty()) {
-            throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
-                    "entity '" + id + "' of type '" + type + "' is neither stored nor active");
+            throw RejectedRequestException
+                .notFound("entity '" + id + "' of type '" + type + "' is neither stored nor active");
         }
         return (stored != null) ? stored : EntityCatalog.Listed.of(key, null);
     }
@@ -110,7 +108,7 @@ public record EntityView(String type, String id, boolean active, @Nullable Integ
 
     private static @Nullable String readFailure(OperatedHub hub, ChildKey key, byte[] state) {
         try {
-            hub.localHub().states().decode(key, EntityKeys.type(key), state, Object.class);
+            hub.hub().states().decode(key, EntityKeys.type(key), state, Object.class);
             return null;
         }
         catch (ChildStateException ex) {

@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-import io.processhub.ChildCallException;
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildMoveException;
@@ -67,17 +66,14 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             case "rebalance" -> rebalance();
             case "reset-cluster-size" -> resetClusterSize();
             case "trigger" -> trigger();
-            default -> throw new RejectedRequestException(RejectedRequestException.NOT_FOUND, "operation: " + operation
-                    + " (expected: one of " + KNOWN + ")" + Suggestion.didYouMean(operation, KNOWN));
+            default -> throw RejectedRequestException.unknown("operation", operation, KNOWN);
         };
     }
 
     private Object start() {
         ChildKey key = key();
-        if (this.type == null) {
-            throw new IllegalArgumentException("type: not set (expected: a child type)");
-        }
-        ChildSpec spec = ChildSpec.of(key.value(), this.type, (this.args != null) ? new Json(this.args) : null);
+        ChildSpec spec = ChildSpec.of(key.value(), Query.required("type", this.type, "a child type"),
+                (this.args != null) ? new Json(this.args) : null);
         for (String name : StringUtils.commaDelimitedListToSet(this.tags)) {
             spec = spec.tag(name.strip());
         }
@@ -115,8 +111,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
                             + (paused ? "paused" : "resumed") + ". First error: " + errors.getFirst().message());
         }
         if (result.updated().isEmpty()) {
-            throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
-                    "no child has the " + ((this.tag != null) ? "tag '" + this.tag : "type '" + this.type) + "'");
+            throw RejectedRequestException
+                .notFound("no child has the " + ((this.tag != null) ? "tag '" + this.tag : "type '" + this.type) + "'");
         }
         return Map.of("ids", result.ids());
     }
@@ -127,9 +123,9 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             return paused ? operations.pauseByTag(this.tag) : operations.resumeByTag(this.tag);
         }
         if (this.type != null) {
-            if (this.hub.localHub().isEntityType(this.type)) {
-                throw new RejectedRequestException(RejectedRequestException.CONFLICT,
-                        "type '" + this.type + "' is an entity type, and entities cannot be paused or resumed");
+            if (this.hub.hub().isEntityType(this.type)) {
+                throw RejectedRequestException
+                    .conflict("type '" + this.type + "' is an entity type, and entities cannot be paused or resumed");
             }
             return paused ? operations.pauseByType(this.type) : operations.resumeByType(this.type);
         }
@@ -153,7 +149,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         if (error instanceof ChildError.UnknownType || error instanceof ChildError.InvalidArgs) {
             throw new IllegalArgumentException(error.message());
         }
-        throw (error instanceof ChildError.NotFound) ? notFound(error.key())
+        throw (error instanceof ChildError.NotFound) ? EndedChild.notFound(this.hub, error.key())
                 : new RejectedRequestException(status(error), error.message());
     }
 
@@ -170,13 +166,13 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     private Object restart() {
         ChildKey key = key();
-        ChildRecord row = this.hub.hub().registry().find(key).orElseThrow(() -> notFound(key));
+        ChildRecord row = this.hub.hub().registry().find(key).orElseThrow(() -> EndedChild.notFound(this.hub, key));
         if (row.isPaused()) {
-            throw new RejectedRequestException(RejectedRequestException.CONFLICT,
-                    "child '" + key + "': cannot be restarted because it is paused; resume it instead");
+            throw RejectedRequestException
+                .conflict("child '" + key + "': cannot be restarted because it is paused; resume it instead");
         }
         if (row.claims().isEmpty()) {
-            throw new RejectedRequestException(RejectedRequestException.CONFLICT,
+            throw RejectedRequestException.conflict(
                     "child '" + key + "': cannot be restarted because no member holds it; it is waiting to start");
         }
         this.hub.operations().restart(key.value());
@@ -185,30 +181,25 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     private Object trigger() {
         List<String> names = ScheduleStatus.names(this.hub.operations());
-        if (this.id == null) {
-            throw new IllegalArgumentException("id: not set (expected: the name of a schedule)");
-        }
-        if (!names.contains(this.id)) {
-            throw new RejectedRequestException(RejectedRequestException.NOT_FOUND,
-                    "schedule '" + this.id + "': not found" + Suggestion.didYouMean(this.id, names));
+        String name = Query.required("id", this.id, "the name of a schedule");
+        if (!names.contains(name)) {
+            throw RejectedRequestException
+                .notFound("schedule '" + name + "': not found" + Suggestion.didYouMean(name, names));
         }
         try {
-            await(ScheduleStatus.trigger(this.hub.operations(), this.id));
+            await(ScheduleStatus.trigger(this.hub.operations(), name));
         }
         catch (ChildPausedException ex) {
-            throw new RejectedRequestException(RejectedRequestException.CONFLICT,
-                    "schedule '" + this.id + "': cannot be triggered because it is paused; resume it first");
+            throw RejectedRequestException
+                .conflict("schedule '" + name + "': cannot be triggered because it is paused; resume it first");
         }
-        catch (ChildCallException ex) {
-            throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE, String.valueOf(ex.getMessage()));
-        }
-        return Map.of("triggered", this.id);
+        return Map.of("triggered", name);
     }
 
     private Object move() {
         ChildKey key = key();
         if (this.hub.hub().registry().find(key).isEmpty()) {
-            throw notFound(key);
+            throw EndedChild.notFound(this.hub, key);
         }
         MemberId target = Query.member("member", (this.member == null) ? "not set" : this.member,
                 this.hub.hub().members());
@@ -216,7 +207,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
             await(this.hub.operations().move(key.value(), target));
         }
         catch (ChildMoveException ex) {
-            throw new RejectedRequestException(RejectedRequestException.CONFLICT, String.valueOf(ex.getMessage()));
+            throw RejectedRequestException.conflict(String.valueOf(ex.getMessage()));
         }
         return Map.of("id", key.value(), "member", target.value());
     }
@@ -229,14 +220,14 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     private Object cordon(boolean on) {
         MemberId target = target();
-        this.hub.localHub().cordon(target, on);
+        this.hub.hub().cordon(target, on);
         return Map.of("member", target.value(), "cordoned", on);
     }
 
     private Object changeWeight() {
         MemberId target = target();
         double share = Query.number((this.weight == null) ? "not set" : this.weight);
-        this.hub.localHub().changeWeight(target, share);
+        this.hub.hub().changeWeight(target, share);
         return Map.of("member", target.value(), "weight", share);
     }
 
@@ -259,12 +250,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         int[] held = { 0 };
         StatusOverlayRegistry.count(this.hub.hub().registry(),
                 (row, count) -> held[0] += (!row.isRemoved() && row.claimOf(target) != null) ? count : 0);
-        this.hub.localHub().drain(target);
+        this.hub.hub().drain(target);
         return Map.of("draining", target.value(), "children", held[0]);
-    }
-
-    private RejectedRequestException notFound(ChildKey key) {
-        return EndedChild.notFound(this.hub, key);
     }
 
     private Object resetClusterSize() {
@@ -279,10 +266,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     }
 
     private ChildKey key() {
-        if (this.id == null) {
-            throw new IllegalArgumentException("id: not set (expected: the ID of a child)");
-        }
-        return ChildKey.of(this.id);
+        return ChildKey.of(Query.required("id", this.id, "the ID of a child"));
     }
 
     private int size() {

@@ -13,12 +13,10 @@ import org.springframework.boot.actuate.info.InfoContributor;
  * Adds each hub's local member, strategies and expected failover time to the {@code info}
  * endpoint.
  */
-public final class HubInfoContributor implements InfoContributor {
+public record HubInfoContributor(List<HubParts> hubs) implements InfoContributor {
 
-    private final List<HubParts> hubs;
-
-    public HubInfoContributor(List<HubParts> hubs) {
-        this.hubs = List.copyOf(hubs);
+    public HubInfoContributor {
+        hubs = List.copyOf(hubs);
     }
 
     @Override

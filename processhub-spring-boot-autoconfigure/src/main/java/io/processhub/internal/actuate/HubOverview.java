@@ -35,7 +35,7 @@ public record HubOverview(String id, boolean alive, String localMember, int memb
         Hub hub = operated.hub();
         return new HubOverview(operated.id(), hub.isAlive(), hub.localMember().id().value(), hub.members().size(),
                 hub.registry().size(), states(hub), hub.quorum(), operated.config().strategies(),
-                operated.config().expectedFailover(), operated.localHub().monitor().blocked((_) -> true, MAX_STACKS));
+                operated.config().expectedFailover(), operated.hub().monitor().blocked((_) -> true, MAX_STACKS));
     }
 
     private static Map<String, Integer> states(Hub hub) {

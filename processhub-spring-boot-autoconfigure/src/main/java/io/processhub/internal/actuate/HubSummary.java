@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -62,7 +61,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
     }
 
     public static HubSummary of(OperatedHub operated, RecentMoves moves) {
-        LocalHub hub = operated.localHub();
+        LocalHub hub = operated.hub();
         List<Member> members = hub.members();
         ChildCensus census = ChildCensus.of(hub.registry(), members);
         List<Warning> warnings = warnings(hub, operated.tls());
@@ -92,22 +91,13 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {
         List<Warning> warnings = (tls != null) ? tlsWarnings(tls) : new ArrayList<>();
         Vitals vitals = hub.vitals();
-        Optional.ofNullable(vitals.writes().problem())
-            .ifPresent(
-                    (problem) -> warnings.add(new Warning("Writes to the durable store are failing or slow", problem)));
-        Optional.ofNullable(vitals.alarms().problem())
-            .ifPresent((problem) -> warnings.add(new Warning("Alarms are failing or late", problem)));
-        Optional.ofNullable(hub.memory().problem())
-            .ifPresent((problem) -> warnings.add(new Warning("This member is short of memory", problem)));
-        hub.messages()
-            .snapshotProblem()
-            .ifPresent((problem) -> warnings.add(new Warning("The database holds a long snapshot", problem)));
-        if (vitals.arbiterFailure() != null) {
-            warnings.add(new Warning("The last request to the arbiter database failed", vitals.arbiterFailure()));
-        }
+        add(warnings, "Writes to the durable store are failing or slow", vitals.writes().problem());
+        add(warnings, "Alarms are failing or late", vitals.alarms().problem());
+        add(warnings, "This member is short of memory", hub.memory().problem());
+        add(warnings, "The database holds a long snapshot", hub.messages().snapshotProblem().orElse(null));
+        add(warnings, "The last request to the arbiter database failed", vitals.arbiterFailure());
         hub.sourceProblems()
-            .forEach((source, problem) -> warnings
-                .add(new Warning("Child source " + source + " has a problem", problem)));
+            .forEach((source, problem) -> add(warnings, "Child source " + source + " has a problem", problem));
         for (Message.Stalls report : hub.stalls()) {
             String member = report.member().address();
             report.stalled()
@@ -124,9 +114,14 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         if (!peers.isEmpty()) {
             warnings.add(new Warning("Some discovered instances have not joined", String.join(", ", peers)));
         }
-        hub.differingSettings()
-            .forEach((setting) -> warnings.add(new Warning("Members have different settings", setting)));
+        hub.differingSettings().forEach((setting) -> add(warnings, "Members have different settings", setting));
         return warnings;
+    }
+
+    private static void add(List<Warning> warnings, String title, @Nullable String problem) {
+        if (problem != null) {
+            warnings.add(new Warning(title, problem));
+        }
     }
 
     private static List<Warning> tlsWarnings(TlsStatus tls) {
@@ -136,8 +131,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
             warnings.add(new Warning("This member does not start the hub", "It waits because " + blockedBy + "."));
         }
         tls.mismatches()
-            .forEach(
-                    (peer, cause) -> warnings.add(new Warning("The TLS settings of " + peer + " do not match", cause)));
+            .forEach((peer, cause) -> add(warnings, "The TLS settings of " + peer + " do not match", cause));
         Instant expiry = tls.certificateExpiry();
         if (expiry != null && expiry.isBefore(Time.now().plus(EXPIRY_WARNING))) {
             warnings.add(

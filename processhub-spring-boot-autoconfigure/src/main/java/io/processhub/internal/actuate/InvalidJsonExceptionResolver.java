@@ -1,13 +1,12 @@
 package io.processhub.internal.actuate;
 
 import java.io.IOException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonToken;
 import tools.jackson.databind.exc.InvalidFormatException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,23 +25,9 @@ import org.springframework.web.servlet.ModelAndView;
  * before it invokes the endpoint, and would respond with a bare 400. All other exceptions
  * are left to the application.
  */
-public final class InvalidJsonExceptionResolver implements HandlerExceptionResolver, Ordered {
+public record InvalidJsonExceptionResolver(PathMappedEndpoints endpoints) implements HandlerExceptionResolver, Ordered {
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
-
-    /**
-     * Extracts the unexpected JSON token from Jackson's message. The rest of that message
-     * describes Java types and would not help the client.
-     */
-    private static final Pattern TOKEN = Pattern.compile("JsonToken\\.(\\w+)");
-
-    private final PathMappedEndpoints endpoints;
-
-    private final JsonMapper json = new JsonMapper();
-
-    public InvalidJsonExceptionResolver(PathMappedEndpoints endpoints) {
-        this.endpoints = endpoints;
-    }
 
     /** Run before the application's resolvers, which may handle all requests. */
     @Override
@@ -58,12 +43,12 @@ public final class InvalidJsonExceptionResolver implements HandlerExceptionResol
             return null;
         }
         HttpStatus status = HttpStatus.BAD_REQUEST;
+        Problem problem = new Problem(status.getReasonPhrase(), status.value(),
+                reason(unreadable.getMostSpecificCause()), null);
         response.setStatus(status.value());
         response.setContentType(MediaType.APPLICATION_PROBLEM_JSON_VALUE);
         try {
-            response.getOutputStream()
-                .write(this.json.writeValueAsBytes(new Problem(status.getReasonPhrase(), status.value(),
-                        reason(unreadable.getMostSpecificCause()))));
+            response.getOutputStream().write(JsonMapper.shared().writeValueAsBytes(problem));
         }
         catch (IOException _) {
             // The client has disconnected.
@@ -75,22 +60,23 @@ public final class InvalidJsonExceptionResolver implements HandlerExceptionResol
         if (!(cause instanceof JacksonException broken)) {
             return "body: " + cause.getMessage();
         }
-        if (!(broken instanceof MismatchedInputException)) {
+        if (!(broken instanceof MismatchedInputException mismatch)) {
             return "body: invalid JSON: " + broken.getOriginalMessage();
         }
-        Matcher token = TOKEN.matcher(broken.getOriginalMessage());
-        String sent = token.find() ? sent(token.group(1))
-                : (broken instanceof InvalidFormatException) ? "an empty string" : "no content";
+        // Jackson's message describes Java types and would not help the client.
+        String sent = (mismatch instanceof InvalidFormatException) ? "an empty string"
+                : sent(mismatch.getCurrentToken());
         return broken.getPath().isEmpty() ? "body: " + sent + " (expected: an object, such as {\"id\": \"a\"})"
                 : broken.getPath().getFirst().getPropertyName() + ": " + sent + " (expected: a string)";
     }
 
-    private static String sent(String token) {
+    private static String sent(@Nullable JsonToken token) {
         return switch (token) {
-            case "START_ARRAY" -> "an array";
-            case "START_OBJECT" -> "an object";
-            case "VALUE_STRING" -> "a string";
-            case "VALUE_TRUE", "VALUE_FALSE" -> "a boolean";
+            case START_ARRAY -> "an array";
+            case START_OBJECT -> "an object";
+            case VALUE_STRING -> "a string";
+            case VALUE_TRUE, VALUE_FALSE -> "a boolean";
+            case null -> "no content";
             default -> "a number";
         };
     }

@@ -79,11 +79,10 @@ public record MessageOperations(OperatedHub hub) {
     public Object retry(@Nullable String id) {
         StoredMessage message = require(id, null);
         if (message.status() != StoredMessage.Status.DEAD) {
-            throw new RejectedRequestException(RejectedRequestException.CONFLICT,
-                    "message '" + id + "': cannot be retried because "
-                            + ((message.status() == StoredMessage.Status.PENDING)
-                                    ? "it is still pending; the hub retries it automatically"
-                                    : "its onFailure message has been sent, and only one of the two may take effect"));
+            throw RejectedRequestException.conflict("message '" + id + "': cannot be retried because "
+                    + ((message.status() == StoredMessage.Status.PENDING)
+                            ? "it is still pending; the hub retries it automatically"
+                            : "its onFailure message has been sent, and only one of the two may take effect"));
         }
         commit("retry", message, (delivery) -> delivery.commit(revival(message)));
         return Map.of("retrying", message.id());
@@ -139,7 +138,7 @@ public record MessageOperations(OperatedHub hub) {
             throw Query.invalid("search", "blank",
                     "some words, or no such parameter to " + action + " all dead letters", "");
         }
-        this.hub.localHub()
+        this.hub.hub()
             .logRequest(action + " all dead letters" + ((search != null) ? " that match '" + search + "'" : ""));
         // A retried message may fail and be listed again during this request.
         Set<String> seen = new HashSet<>();
@@ -164,37 +163,35 @@ public record MessageOperations(OperatedHub hub) {
      * Return how many took effect.
      */
     private long commitEach(List<List<MessageChange>> changes) {
-        MessageDelivery delivery = this.hub.localHub().messages();
+        MessageDelivery delivery = this.hub.hub().messages();
         return (changes.isEmpty() || delivery.commit(changes.stream().flatMap(List::stream).toList())) ? changes.size()
                 : changes.stream().filter(delivery::commit).count();
     }
 
     private StoredMessage require(@Nullable String id, @Nullable String slot) {
-        if (id == null) {
-            throw Query.invalid("id", "not set", "the ID of a message", "");
-        }
-        List<String> slots = (slot != null) ? List.of(slot, slot + StoredMessage.RUNNING) : List.of(id);
+        String given = Query.required("id", id, "the ID of a message");
+        List<String> slots = (slot != null) ? List.of(slot, slot + StoredMessage.RUNNING) : List.of(given);
         // The slot of a named message may hold its replacement by now.
         return guarded(() -> slots.stream()
             .flatMap((location) -> Stream.ofNullable(store().find(location)))
             .filter((message) -> message.id().equals(id))
             .findFirst())
-            .orElseThrow(() -> new RejectedRequestException(RejectedRequestException.NOT_FOUND, "message '" + id
+            .orElseThrow(() -> RejectedRequestException.notFound("message '" + id
                     + "': not found. It may have been delivered, replaced or discarded. A pending named message also needs its 'slot'."));
     }
 
     private void commit(String action, StoredMessage message, Predicate<MessageDelivery> change) {
-        this.hub.localHub()
+        this.hub.hub()
             .logRequest(action + " message " + message.id() + " (" + message.call().method() + " of "
                     + message.receiver() + ")");
-        if (!guarded(() -> change.test(this.hub.localHub().messages()))) {
-            throw new RejectedRequestException(RejectedRequestException.CONFLICT,
-                    "message '" + message.id() + "': was delivered or changed during this request");
+        if (!guarded(() -> change.test(this.hub.hub().messages()))) {
+            throw RejectedRequestException
+                .conflict("message '" + message.id() + "': was delivered or changed during this request");
         }
     }
 
     private MessageStore store() {
-        return this.hub.localHub().messages().requireDatabase().messages();
+        return this.hub.hub().messages().requireDatabase().messages();
     }
 
     private static <T> T guarded(Supplier<T> work) {

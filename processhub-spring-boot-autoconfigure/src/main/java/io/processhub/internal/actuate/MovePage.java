@@ -1,6 +1,5 @@
 package io.processhub.internal.actuate;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
@@ -29,12 +28,6 @@ public record MovePage(String migration, List<Move> moves) {
      */
     public record Move(String id, String from, String to, Instant at, MoveReason reason, boolean promoted, long epoch,
             @Nullable Long tookMillis) {
-
-        static Move of(ChildMoved move, Instant at, @Nullable Duration took) {
-            return new Move(move.key().value(), move.from().value(), move.to().value(), at, move.reason(),
-                    move.promoted(), move.epoch(), (took != null) ? took.toMillis() : null);
-        }
-
     }
 
     public static MovePage of(OperatedHub hub, RecentMoves moves, Query query) {

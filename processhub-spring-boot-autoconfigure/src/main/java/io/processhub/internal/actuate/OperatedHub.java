@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
-import io.processhub.Hub;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubParts;
@@ -19,37 +18,29 @@ import org.jspecify.annotations.Nullable;
  * The views of one hub that the endpoint needs.
  *
  * @param config a summary of the hub's settings
- * @param hub the hub's state on this member
+ * @param hub the hub on this member
  * @param operations the hub's application API
- * @param localHub the hub's internal API, for actions on a specific member
  * @param tls the state of TLS between members, or {@code null} if it is unknown
  * @param clusterProblems see {@link HubParts}
  */
-public record OperatedHub(HubConfigSummary config, Hub hub, ProcessHubOperations operations, LocalHub localHub,
+public record OperatedHub(HubConfigSummary config, LocalHub hub, ProcessHubOperations operations,
         @Nullable TlsStatus tls, Supplier<Map<String, Object>> clusterProblems) {
 
     public static OperatedHub of(HubParts parts, @Nullable TlsStatus tls) {
-        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), parts.hub(), tls,
-                parts.clusterProblems());
+        return new OperatedHub(parts.configSummary(), parts.hub(), parts.operations(), tls, parts.clusterProblems());
     }
 
     /**
      * Return what is stored for a child, or {@code null} if it is not a stored entity.
      */
     EntityCatalog.@Nullable Listed storedEntity(ChildKey key) {
-        EntityCatalog.Listed stored = EntityKeys.isEntity(key) ? this.localHub.states().find(key) : null;
+        EntityCatalog.Listed stored = EntityKeys.isEntity(key) ? this.hub.states().find(key) : null;
         return (stored != null && (stored.state() != null || stored.alarm() != null)) ? stored : null;
     }
 
     /** Return the entity types of this member, in alphabetical order. */
     List<String> entityTypes() {
-        return this.hub.localMember()
-            .application()
-            .types()
-            .stream()
-            .filter(this.localHub::isEntityType)
-            .sorted()
-            .toList();
+        return this.hub.localMember().application().types().stream().filter(this.hub::isEntityType).sorted().toList();
     }
 
     public String id() {

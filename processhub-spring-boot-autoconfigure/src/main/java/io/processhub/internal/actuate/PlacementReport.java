@@ -98,7 +98,8 @@ final class PlacementReport {
     private String explainPlacement(Claim claim, List<MemberId> owners) {
         MemberId holder = claim.member();
         String here = ((claim.role() == Role.PASSIVE) ? "A standby is on " : "The child is on ") + holder;
-        if (this.members.stream().noneMatch((member) -> member.id().equals(holder))) {
+        Member member = this.members.stream().filter((known) -> known.id().equals(holder)).findFirst().orElse(null);
+        if (member == null) {
             return "The holder " + holder + " is not visible to this member; "
                     + (owners.isEmpty() ? "the child is waiting for an owner"
                             : names(owners) + " will take the child over once the holder is confirmed to be down");
@@ -107,12 +108,10 @@ final class PlacementReport {
             return here + " because " + strategy() + " selects that member as its owner (members accepting children: "
                     + this.members.stream().filter(Member::isUp).count() + ")";
         }
-        if (this.members.stream()
-            .anyMatch((member) -> member.id().equals(holder) && member.status() == Member.Status.CORDONED)) {
+        if (member.status() == Member.Status.CORDONED) {
             return here + " because that member is cordoned: it keeps its children and receives no new ones";
         }
-        if (this.members.stream().anyMatch((member) -> member.id().equals(holder) && member.isUp())
-                && Succession.taking(this.members).stream().noneMatch((member) -> member.id().equals(holder))) {
+        if (member.isUp() && Succession.taking(this.members).stream().map(Member::id).noneMatch(holder::equals)) {
             return here
                     + " until that member leaves, because a member with a newer application version is replacing it";
         }

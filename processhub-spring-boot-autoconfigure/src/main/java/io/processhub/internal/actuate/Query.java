@@ -65,10 +65,7 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
 
     /** Return the ID of the one child that the request is about. */
     public ChildKey key() {
-        if (this.id == null) {
-            throw invalid("id", "not set", "the ID of a child", "");
-        }
-        return ChildKey.of(this.id);
+        return ChildKey.of(required("id", this.id, "the ID of a child"));
     }
 
     String afterOrFirst() {
@@ -138,6 +135,14 @@ public record Query(@Nullable String tag, @Nullable String member, @Nullable Str
     static IllegalArgumentException unknownMember(String name, String given, List<Member> members) {
         return invalid(name, given, "the address or boot ID of one of " + members.stream().map(Member::id).toList(),
                 "; in a URL, write # as %23");
+    }
+
+    /** Return the value of a parameter, or reject the request if it was not given. */
+    static String required(String name, @Nullable String value, String expected) {
+        if (value == null) {
+            throw invalid(name, "not set", expected, "");
+        }
+        return value;
     }
 
     static IllegalArgumentException invalid(String name, String value, String expected, String suggestion) {

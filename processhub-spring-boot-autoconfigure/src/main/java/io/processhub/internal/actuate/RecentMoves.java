@@ -55,7 +55,9 @@ final class RecentMoves {
         }
 
         MovePage.Move shown() {
-            return MovePage.Move.of(this.move, this.at, this.took);
+            return new MovePage.Move(this.move.key().value(), this.move.from().value(), this.move.to().value(), this.at,
+                    this.move.reason(), this.move.promoted(), this.move.epoch(),
+                    (this.took != null) ? this.took.toMillis() : null);
         }
 
     }

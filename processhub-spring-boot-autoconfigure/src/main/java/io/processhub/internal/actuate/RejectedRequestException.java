@@ -1,8 +1,10 @@
 package io.processhub.internal.actuate;
 
 import java.io.Serial;
+import java.util.List;
 
 import io.processhub.ProcessHubException;
+import io.processhub.internal.runtime.Suggestion;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown to reject an endpoint request with a specific HTTP status. */
@@ -13,7 +15,7 @@ public final class RejectedRequestException extends ProcessHubException {
 
     static final int FORBIDDEN = 403;
 
-    public static final int NOT_FOUND = 404;
+    static final int NOT_FOUND = 404;
 
     static final int CONFLICT = 409;
 
@@ -25,7 +27,7 @@ public final class RejectedRequestException extends ProcessHubException {
 
     private final transient @Nullable EndedChild ended;
 
-    public RejectedRequestException(int status, String message) {
+    RejectedRequestException(int status, String message) {
         super(message);
         this.status = status;
         this.ended = null;
@@ -36,6 +38,20 @@ public final class RejectedRequestException extends ProcessHubException {
         super(message);
         this.status = NOT_FOUND;
         this.ended = ended;
+    }
+
+    static RejectedRequestException notFound(String message) {
+        return new RejectedRequestException(NOT_FOUND, message);
+    }
+
+    static RejectedRequestException conflict(String message) {
+        return new RejectedRequestException(CONFLICT, message);
+    }
+
+    /** Reject a request with status 404, because a segment of its path is unknown. */
+    public static RejectedRequestException unknown(String segment, String given, List<String> known) {
+        return notFound(
+                segment + ": " + given + " (expected: one of " + known + ")" + Suggestion.didYouMean(given, known));
     }
 
     @Nullable EndedChild ended() {

@@ -41,10 +41,8 @@ public record StateView(String id, Status status, int bytes, @Nullable String js
         }
         ChildRecord row = ChildPage.find(hub, key).orElseThrow(() -> EndedChild.notFound(hub, key));
         try {
-            return of(id,
-                    StateEnvelope
-                        .decode(hub.localHub().storedState(row).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join()),
-                    values);
+            return of(id, StateEnvelope
+                .decode(hub.hub().storedState(row).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join()), values);
         }
         catch (CompletionException ex) {
             throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE,
