@@ -2,7 +2,6 @@ package io.processhub.internal.json;
 
 import java.util.Arrays;
 
-import tools.jackson.core.Version;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
@@ -26,11 +25,6 @@ final class AmbiguousConstants extends NopAnnotationIntrospector {
             }
         }
         return names;
-    }
-
-    @Override
-    public Version version() {
-        return Version.unknownVersion();
     }
 
 }

@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.stream.Stream;
 
 import org.springframework.core.ResolvableType;
 
@@ -47,6 +48,13 @@ public final class DeclaredTypes {
             }
         }
         return found;
+    }
+
+    /** Return the superclasses and interfaces of a class, some of them repeatedly. */
+    static Stream<Class<?>> supertypes(Class<?> type) {
+        Class<?> parent = type.getSuperclass();
+        return Stream.concat((parent != null) ? Stream.concat(Stream.of(parent), supertypes(parent)) : Stream.empty(),
+                interfaces(type).stream());
     }
 
     private static Type of(ResolvableType type, int depth) {

@@ -5,7 +5,6 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -60,17 +59,18 @@ final class LossySerializationGuard {
      */
     private static List<Field> of(Class<?> type) {
         List<Field> fields = new ArrayList<>();
-        for (Class<?> part = type; part != null; part = part.getSuperclass()) {
-            Arrays.stream(part.getDeclaredFields())
-                .filter((field) -> !Modifier.isStatic(field.getModifiers())
-                        && !Modifier.isTransient(field.getModifiers()) && !field.isAnnotationPresent(JsonIgnore.class))
-                .forEach(fields::add);
-        }
+        ReflectionUtils.doWithFields(type, fields::add, (field) -> !Modifier.isStatic(field.getModifiers())
+                && !Modifier.isTransient(field.getModifiers()) && !field.isAnnotationPresent(JsonIgnore.class));
         return fields;
     }
 
     private static List<String> names(Class<?> type) {
         return of(type).stream().map(Field::getName).toList();
+    }
+
+    private static String cannotSet(Class<?> type) {
+        return type.getName() + " would lose its data: Jackson cannot set its fields " + names(type)
+                + ". Use a record, or a class with setters or a constructor that Jackson knows how to call";
     }
 
     /**
@@ -252,10 +252,7 @@ final class LossySerializationGuard {
             boolean filled = content == null || (!isCopy && isFilled(there, content))
                     || (this.field != null && isFilled(ReflectionUtils.getField(this.field, owner), content));
             if (!filled && this.alone) {
-                context.reportBadDefinition(getType(),
-                        owner.getClass().getName() + " would lose its data: Jackson cannot set its fields "
-                                + names(owner.getClass()) + ". Use a record, or a class with setters"
-                                + " or a constructor that Jackson knows how to call");
+                context.reportBadDefinition(getType(), cannotSet(owner.getClass()));
             }
         }
 
@@ -316,11 +313,7 @@ final class LossySerializationGuard {
         @Override
         public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
             boolean something = parser.isExpectedStartObjectToken() && parser.nextToken() == JsonToken.PROPERTY_NAME;
-            return something
-                    ? context.reportBadDefinition(this.type,
-                            this.type.getName() + " would lose its data: Jackson cannot set its fields "
-                                    + names(this.type) + ". Use a record, or a class with setters"
-                                    + " or a constructor that Jackson knows how to call")
+            return something ? context.reportBadDefinition(this.type, cannotSet(this.type))
                     : this.bean.deserialize(parser, context);
         }
 

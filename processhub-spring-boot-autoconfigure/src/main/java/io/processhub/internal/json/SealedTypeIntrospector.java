@@ -16,7 +16,6 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.JsonValue;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.Version;
 import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
@@ -42,7 +41,8 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
 
         @Override
         protected Optional<Class<?>> computeValue(Class<?> type) {
-            return isObject(type) ? supertypes(type).filter(SealedTypeIntrospector::needsTypeId).findFirst()
+            return isObject(type)
+                    ? DeclaredTypes.supertypes(type).filter(SealedTypeIntrospector::needsTypeId).findFirst()
                     : Optional.empty();
         }
 
@@ -154,17 +154,6 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
                 && !Map.class.isAssignableFrom(type)
                 && Stream.concat(Arrays.stream(type.getDeclaredMethods()), Arrays.stream(type.getDeclaredFields()))
                     .noneMatch((AnnotatedElement part) -> part.isAnnotationPresent(JsonValue.class));
-    }
-
-    private static Stream<Class<?>> supertypes(Class<?> type) {
-        Class<?> parent = type.getSuperclass();
-        return Stream.concat((parent != null) ? Stream.concat(Stream.of(parent), supertypes(parent)) : Stream.empty(),
-                DeclaredTypes.interfaces(type).stream());
-    }
-
-    @Override
-    public Version version() {
-        return Version.unknownVersion();
     }
 
 }

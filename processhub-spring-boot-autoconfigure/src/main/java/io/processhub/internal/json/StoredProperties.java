@@ -19,7 +19,6 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
-import tools.jackson.databind.util.ClassUtil;
 
 import org.springframework.util.ReflectionUtils;
 
@@ -73,8 +72,7 @@ final class StoredProperties extends ValueSerializerModifier {
             return !(deserializer(bean.getBeanClass()) instanceof BeanDeserializerBase own)
                     || own.findProperty(property.getFullName()) != null
                     || own.getValueInstantiator().canCreateUsingDelegate()
-                    || ClassUtil.findRawSuperTypes(bean.getBeanClass(), Object.class, false)
-                        .stream()
+                    || DeclaredTypes.supertypes(bean.getBeanClass())
                         .filter((type) -> !ValueLayout.isOfJdk(type))
                         .map(this::deserializer)
                         .anyMatch((base) -> !(base instanceof BeanDeserializerBase
