@@ -22,6 +22,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.autoconfigure.TestRows;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.logging.LogMuting;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.MessageStore;
@@ -189,7 +190,7 @@ public final class ClusterTestKit implements AutoCloseable {
                     .toArray(String[]::new));
         TestMember member = member(context, network);
         this.members.add(member);
-        awaitConnected();
+        awaitMembers(this.members);
         await("all members accept children").until(
                 () -> this.members.stream().allMatch((other) -> other.hub().members().stream().allMatch(Member::isUp)));
         return member;
@@ -290,8 +291,18 @@ public final class ClusterTestKit implements AutoCloseable {
     }
 
     private static void end(List<TestMember> members) {
-        QuietTermination.of(members.stream().map((member) -> member.network().member()).toList());
+        terminate(members.stream().map((member) -> member.network().member()).toList());
         members.parallelStream().forEach((member) -> member.context().close());
+    }
+
+    /**
+     * Terminate Hazelcast members without logging, as a crash would. Otherwise, the
+     * errors of hubs that lose their cluster would make a passing test look like a
+     * failure. Synchronized because the log level is global to the JVM.
+     */
+    private static synchronized void terminate(List<HazelcastInstance> members) {
+        LogMuting.run("io.processhub.internal.hub.HubRun",
+                () -> members.parallelStream().forEach((member) -> member.getLifecycleService().terminate()));
     }
 
     /**
@@ -333,12 +344,8 @@ public final class ClusterTestKit implements AutoCloseable {
     /** Restore the network and wait as {@link #start} does. */
     public void heal() {
         this.members.forEach((member) -> member.network().restore());
-        awaitConnected();
-        awaitVotes();
-    }
-
-    private void awaitConnected() {
         awaitMembers(this.members);
+        awaitVotes();
     }
 
     private static void awaitMembers(List<TestMember> some) {

@@ -5,13 +5,11 @@ import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
+import io.processhub.internal.logging.LogMuting;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.boot.logging.LogLevel;
-import org.springframework.boot.logging.LoggerConfiguration;
-import org.springframework.boot.logging.LoggingSystem;
 
 /**
  * Holds the Hazelcast member that ProcessHub starts if the application has no Hazelcast
@@ -34,31 +32,21 @@ final class ManagedMember implements DisposableBean {
     synchronized HazelcastInstance get() {
         HazelcastInstance member = this.started;
         if (member == null) {
-            loadSilently();
+            // Load Hazelcast without its long warning about missing JVM flags, which are
+            // optional.
+            LogMuting.run(HazelcastInternals.INSTANCE_FACTORY, ManagedMember::loadHazelcast);
             member = this.start.get();
             this.started = member;
         }
         return member;
     }
 
-    /**
-     * Load Hazelcast without its long warning about missing JVM flags, which are
-     * optional.
-     */
-    private static void loadSilently() {
-        String name = HazelcastInternals.INSTANCE_FACTORY;
-        LoggingSystem logging = LoggingSystem.get(ManagedMember.class.getClassLoader());
-        LoggerConfiguration configured = logging.getLoggerConfiguration(name);
-        LogLevel before = (configured != null) ? configured.getConfiguredLevel() : null;
-        logging.setLogLevel(name, LogLevel.OFF);
+    private static void loadHazelcast() {
         try {
-            Class.forName(name);
+            Class.forName(HazelcastInternals.INSTANCE_FACTORY);
         }
         catch (ClassNotFoundException | LinkageError ex) {
             // The error is reported when the member starts.
-        }
-        finally {
-            logging.setLogLevel(name, before);
         }
     }
 
