@@ -282,8 +282,7 @@ public final class HubBeans {
         if (this.view == null) {
             HubPropertyNameValidator.requireKnown(environment());
         }
-        PropertyValidation.under("processhub.cluster", this.properties.cluster()::exampleMember);
-        PropertyValidation.check("processhub.cluster", this.properties.cluster()::validateJoinWait);
+        PropertyValidation.under("processhub.cluster", this.properties.cluster()::validated);
         return new StrategyResolver(this.properties, this.factory).settings();
     }
 
@@ -453,7 +452,7 @@ public final class HubBeans {
                 node.cluster().address(), ClusterSecret.plainName(config),
                 (ClusterSecret.isIn(config) ? " with a secret" : "")
                         + (this.factory.getBean(MemberTls.class).isEnabled() ? " (mutual TLS)" : ""),
-                hub.members().stream().map(Member::name).toList(), this.properties.strategies(),
+                hub.members().stream().map(Member::name).toList(), this.properties.strategiesByKind().values(),
                 ExpectedFailover.needsQuorum(settings.partitionTolerance())
                         ? "Children run only while this member has quorum" : "No quorum is needed",
                 ExpectedFailover.of(effectiveSettings(), node.heartbeat()).text());

@@ -117,7 +117,7 @@ public final class HubRegistrar implements BeanRegistrar {
     private static void requireDistinct(List<HubScopedProperties> hubs) {
         if (hubs.isEmpty()) {
             throw PropertyValidation.invalid("processhub.hubs", null,
-                    "No hub is enabled. Enable at least one hub, or set processhub.enabled to false.", null);
+                    "No hub is enabled. Enable at least one hub, or set processhub.enabled to false.");
         }
         Map<String, HubScopedProperties> known = new HashMap<>();
         for (HubScopedProperties hub : hubs) {
@@ -131,13 +131,13 @@ public final class HubRegistrar implements BeanRegistrar {
     private static RuntimeException sameId(HubScopedProperties hub, HubScopedProperties other) {
         String id = hub.properties().hubId();
         return PropertyValidation.invalid(hub.realName("processhub.hub-id"), id,
-                "Hub '" + other.name() + "' already has the ID '" + id + "'. Give each hub its own ID.", null);
+                "Hub '" + other.name() + "' already has the ID '" + id + "'. Give each hub its own ID.");
     }
 
     private static void requirePrimary(String primary, List<String> names) {
         if (!primary.isEmpty() && !names.contains(primary)) {
             throw PropertyValidation.invalid(PRIMARY, primary, "There is no hub '" + primary + "' here (expected: "
-                    + String.join(", ", names) + ")" + Suggestion.didYouMean(primary, names), null);
+                    + String.join(", ", names) + ")" + Suggestion.didYouMean(primary, names));
         }
     }
 

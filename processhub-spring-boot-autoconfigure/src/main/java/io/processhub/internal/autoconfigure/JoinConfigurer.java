@@ -32,7 +32,8 @@ import org.springframework.util.StringUtils;
  * Determines where a member that ProcessHub starts listens, and how it finds the other
  * members.
  */
-final class JoinConfigurer {
+record JoinConfigurer(ClusterProperties properties, Supplier<String> applicationName,
+        ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host, DatabaseMembership membership) {
 
     /** The bind address that lets Spring Cloud choose a network interface. */
     static final String FIRST_NON_LOOPBACK = "first-non-loopback";
@@ -50,26 +51,6 @@ final class JoinConfigurer {
     private static final Duration USUAL_WAIT = Duration.ofSeconds(30);
 
     private static final Duration REGISTRIES_WAIT = Duration.ofMinutes(2);
-
-    private final ClusterProperties properties;
-
-    private final Supplier<String> applicationName;
-
-    private final ObjectProvider<MemberDirectory> directory;
-
-    private final ObjectProvider<HostAddress> host;
-
-    private final DatabaseMembership membership;
-
-    JoinConfigurer(ClusterProperties properties, Supplier<String> applicationName,
-            ObjectProvider<MemberDirectory> directory, ObjectProvider<HostAddress> host,
-            DatabaseMembership membership) {
-        this.membership = membership;
-        this.properties = properties;
-        this.applicationName = applicationName;
-        this.directory = directory;
-        this.host = host;
-    }
 
     /** Create the member's configuration. The caller may modify it. */
     Config config(List<HubSettings> hubs) {
@@ -149,7 +130,7 @@ final class JoinConfigurer {
         MemberDirectory found = this.directory.getIfUnique();
         if (found == null) {
             throw PropertyValidation.invalid(PREFIX + ".join.mode", "discovery-client",
-                    NEEDS_COMMONS.formatted("org.springframework.cloud.client.discovery.DiscoveryClient"), null);
+                    NEEDS_COMMONS.formatted("org.springframework.cloud.client.discovery.DiscoveryClient"));
         }
         return discover(found, config, address);
     }
@@ -191,8 +172,7 @@ final class JoinConfigurer {
         if (mode == Mode.KUBERNETES && isLoopback(address)) {
             throw PropertyValidation.invalid(PREFIX + ".bind-address", address,
                     "Other pods cannot reach the loopback address " + address + ". Use this pod's IP address, or "
-                            + FIRST_NON_LOOPBACK + ".",
-                    null);
+                            + FIRST_NON_LOOPBACK + ".");
         }
         return address;
     }
@@ -201,7 +181,7 @@ final class JoinConfigurer {
         HostAddress found = this.host.getIfUnique();
         if (found == null) {
             throw PropertyValidation.invalid(PREFIX + ".bind-address", FIRST_NON_LOOPBACK,
-                    NEEDS_COMMONS.formatted("org.springframework.cloud.commons.util.InetUtils"), null);
+                    NEEDS_COMMONS.formatted("org.springframework.cloud.commons.util.InetUtils"));
         }
         return found.find();
     }

@@ -1,10 +1,10 @@
 package io.processhub.internal.autoconfigure;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 import io.processhub.DistributionStrategy;
 import io.processhub.MigrationStrategy;
@@ -30,16 +30,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
  * Builds a hub's settings, resolving each strategy to a built-in implementation or to a
  * bean of the application.
  */
-final class StrategyResolver {
-
-    private final ProcessHubProperties properties;
-
-    private final ListableBeanFactory beans;
-
-    StrategyResolver(ProcessHubProperties properties, ListableBeanFactory beans) {
-        this.properties = properties;
-        this.beans = beans;
-    }
+record StrategyResolver(ProcessHubProperties properties, ListableBeanFactory beans) {
 
     HubSettings settings() {
         requireName(this.properties.hubId());
@@ -66,7 +57,7 @@ final class StrategyResolver {
 
     private static void requireTime(String name, Duration time) {
         if (time.isNegative()) {
-            throw PropertyValidation.invalid(name, time, time + " (expected: 0 or more)", null);
+            throw PropertyValidation.invalid(name, time, time + " (expected: 0 or more)");
         }
     }
 
@@ -76,82 +67,63 @@ final class StrategyResolver {
      */
     private static void requireName(String hubId) {
         if (hubId.isBlank()) {
-            throw PropertyValidation.invalid("processhub.hub-id", hubId, "blank (expected: a name)", null);
+            throw PropertyValidation.invalid("processhub.hub-id", hubId, "blank (expected: a name)");
         }
         if (hubId.contains("@") || hubId.contains("*")) {
-            throw PropertyValidation.invalid("processhub.hub-id", hubId, hubId + " (expected: a name without @ and *)",
-                    null);
+            throw PropertyValidation.invalid("processhub.hub-id", hubId, hubId + " (expected: a name without @ and *)");
         }
     }
 
     private DistributionStrategy distribution() {
         var chosen = this.properties.distribution();
-        return find(new Choice("distribution", chosen.strategy(), DistributionProperties.BUILT_IN),
-                DistributionStrategy.class, chosen::builtIn);
+        return find("distribution", chosen.strategy(), DistributionProperties.BUILT_IN, DistributionStrategy.class,
+                chosen::builtIn);
     }
 
     private RedundancyStrategy redundancy() {
         var chosen = this.properties.redundancy();
-        return find(new Choice("redundancy", chosen.strategy(), RedundancyProperties.BUILT_IN),
-                RedundancyStrategy.class, chosen::builtIn);
+        return find("redundancy", chosen.strategy(), RedundancyProperties.BUILT_IN, RedundancyStrategy.class,
+                chosen::builtIn);
     }
 
     private MigrationStrategy migration() {
         var chosen = this.properties.migration();
-        return find(new Choice("migration", chosen.strategy(), MigrationProperties.BUILT_IN), MigrationStrategy.class,
+        return find("migration", chosen.strategy(), MigrationProperties.BUILT_IN, MigrationStrategy.class,
                 chosen::builtIn);
     }
 
     private SynchronizationStrategy synchronization() {
         var chosen = this.properties.synchronization();
-        return find(new Choice("synchronization", chosen.strategy(), ProcessHubProperties.Synchronization.BUILT_IN),
+        return find("synchronization", chosen.strategy(), ProcessHubProperties.Synchronization.BUILT_IN,
                 SynchronizationStrategy.class, chosen::builtIn);
     }
 
     private PartitionToleranceStrategy partitionTolerance() {
         var chosen = this.properties.partitionTolerance();
-        return find(new Choice("partition-tolerance", chosen.strategy(), PartitionToleranceProperties.BUILT_IN),
+        return find("partition-tolerance", chosen.strategy(), PartitionToleranceProperties.BUILT_IN,
                 PartitionToleranceStrategy.class, this.properties::builtInPartitionTolerance);
     }
 
-    private <S> S find(Choice choice, Class<S> contract, Supplier<@Nullable S> builtIn) {
-        S strategy = PropertyValidation.<@Nullable S>under(choice.options(), builtIn);
+    /**
+     * Return the configured strategy of one kind.
+     * @param kind the kind's element in the property name
+     * @param builtInIds the IDs of the built-in strategies
+     */
+    private <S> S find(String kind, String id, List<String> builtInIds, Class<S> contract,
+            Supplier<@Nullable S> builtIn) {
+        S strategy = PropertyValidation.<@Nullable S>under("processhub." + kind + "." + id, builtIn);
         if (strategy != null) {
             return strategy;
         }
-        if (this.beans.containsBean(choice.id()) && this.beans.isTypeMatch(choice.id(), contract)) {
-            return this.beans.getBean(choice.id(), contract);
+        if (this.beans.containsBean(id) && this.beans.isTypeMatch(id, contract)) {
+            return this.beans.getBean(id, contract);
         }
-        throw choice.unknown(contract.getSimpleName(), List.of(this.beans.getBeanNamesForType(contract)));
-    }
-
-    /**
-     * The configured strategy of one kind.
-     *
-     * @param kind the kind's element in the property name
-     * @param id the configured strategy
-     * @param builtIn the IDs of the built-in strategies
-     */
-    private record Choice(String kind, String id, List<String> builtIn) {
-
-        String options() {
-            return "processhub." + this.kind + "." + this.id;
-        }
-
-        RuntimeException unknown(String contract, List<String> beans) {
-            List<String> known = new ArrayList<>(this.builtIn);
-            known.addAll(beans);
-            return PropertyValidation.invalid("processhub." + this.kind + ".strategy", this.id,
-                    "There is no strategy '" + this.id + "' (expected: " + String.join(", ", this.builtIn)
-                            + beanText(contract, beans) + ")" + Suggestion.didYouMean(this.id, known),
-                    null);
-        }
-
-        private static String beanText(String contract, List<String> beans) {
-            return ", or the name of a bean of type " + contract
-                    + (beans.isEmpty() ? ", of which there is none" : ": " + String.join(", ", beans));
-        }
-
+        List<String> beanNames = List.of(this.beans.getBeanNamesForType(contract));
+        String expected = String.join(", ", builtInIds) + ", or the name of a bean of type " + contract.getSimpleName()
+                + (beanNames.isEmpty() ? ", of which there is none" : ": " + String.join(", ", beanNames));
+        List<String> known = Stream.concat(builtInIds.stream(), beanNames.stream()).toList();
+        throw PropertyValidation.invalid("processhub." + kind + ".strategy", id,
+                "There is no strategy '" + id + "' (expected: " + expected + ")" + Suggestion.didYouMean(id, known));
     }
 
 }

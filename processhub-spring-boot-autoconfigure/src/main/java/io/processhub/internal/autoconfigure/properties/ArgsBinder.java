@@ -11,7 +11,6 @@ import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -24,13 +23,7 @@ import org.springframework.core.ResolvableType;
  * Binds the arguments of a child in the same way as Spring Boot binds configuration
  * properties. An unknown property is an error.
  */
-final class ArgsBinder {
-
-    private final Binder binder;
-
-    ArgsBinder(Binder binder) {
-        this.binder = binder;
-    }
+record ArgsBinder(Binder binder) {
 
     /**
      * Bind the arguments of one child.
@@ -110,16 +103,12 @@ final class ArgsBinder {
                             : type.isInterface()
                                     ? type.getSimpleName() + " is an interface, which Spring Boot cannot bind."
                                             + " Use a record for the arguments, or start the child from code."
-                                    : type.getSimpleName() + " has no such property.",
-                    null);
+                                    : type.getSimpleName() + " has no such property.");
         }
-        List<String> known = Arrays.stream(type.getRecordComponents())
-            .map((component) -> DataObjectPropertyName.toDashedForm(component.getName()))
-            .toList();
+        List<String> known = HubPropertyNameValidator.names(type);
         return PropertyValidation.invalid(property.getName().toString(), property.getValue(),
                 type.getSimpleName() + " has no property '" + name + "' (expected: one of " + known + ")"
-                        + Suggestion.didYouMean(name, known),
-                null);
+                        + Suggestion.didYouMean(name, known));
     }
 
 }

@@ -31,10 +31,9 @@ public record CallProperties(@Nullable DataSize maxQueuedSize, @Nullable DataSiz
     private static final String SECURITY = "org.springframework.security.core.context.SecurityContextHolder";
 
     ExecutionSettings toSettings(boolean addCarriers, Runnable threadInitializer) {
-        if (this.propagateAuthentication && !ClassUtils.isPresent(SECURITY, getClass().getClassLoader())) {
-            throw new IllegalArgumentException(
-                    "propagate-authentication: true (expected: false, because Spring Security is not on the class path)");
-        }
+        PropertyValidation.check(
+                !this.propagateAuthentication || ClassUtils.isPresent(SECURITY, getClass().getClassLoader()),
+                "propagate-authentication", true, "false, because Spring Security is not on the class path");
         long total = (this.maxQueuedSize != null) ? this.maxQueuedSize.toBytes() : ExecutionSettings.HEAP_SHARE;
         long perChild = (this.maxQueuedSizePerChild != null) ? this.maxQueuedSizePerChild.toBytes()
                 : Math.max(1, total / 4);

@@ -110,14 +110,15 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
          * @throws IllegalArgumentException if a property is invalid
          */
         public Ssl validated() {
-            check(this.keyRotation.toSeconds() >= 1, "ssl.key-rotation", this.keyRotation, "at least 1 s");
-            check(this.bundle == null || !this.bundle.isBlank(), "ssl.bundle", "blank",
+            PropertyValidation.check(this.keyRotation.toSeconds() >= 1, "ssl.key-rotation", this.keyRotation,
+                    "at least 1 s");
+            PropertyValidation.check(this.bundle == null || !this.bundle.isBlank(), "ssl.bundle", "blank",
                     "the name of an SSL bundle; remove the property to turn TLS off");
-            check(this.bundle != null || this.allowedNames.isEmpty(), "ssl.allowed-names", this.allowedNames,
-                    "processhub.cluster.ssl.bundle to be set too");
+            PropertyValidation.check(this.bundle != null || this.allowedNames.isEmpty(), "ssl.allowed-names",
+                    this.allowedNames, "processhub.cluster.ssl.bundle to be set too");
             for (String name : this.allowedNames) {
-                check(!name.isEmpty() && !name.matches("(?i)(CN|O|OU|DC)=.*"), "ssl.allowed-names", "'" + name + "'",
-                        "a name such as orders or *.orders.example.com, without CN=");
+                PropertyValidation.check(!name.isEmpty() && !name.matches("(?i)(CN|O|OU|DC)=.*"), "ssl.allowed-names",
+                        "'" + name + "'", "a name such as orders or *.orders.example.com, without CN=");
             }
             return this;
         }
@@ -189,12 +190,12 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
      */
     public HazelcastSettings toSettings(Supplier<String> applicationName, HazelcastSettings.Join join, String address,
             List<PartitionToleranceStrategy> strategies) {
-        check(join != HazelcastSettings.Join.TCP || !this.join.members.isEmpty(), "join.members", this.join.members,
-                "at least one address, host:port, in tcp mode");
+        PropertyValidation.check(join != HazelcastSettings.Join.TCP || !this.join.members.isEmpty(), "join.members",
+                this.join.members, "at least one address, host:port, in tcp mode");
         if (join == HazelcastSettings.Join.TCP) {
             requireAddresses();
         }
-        check(MemberAddress.isLocal(address), "bind-address", address,
+        PropertyValidation.check(MemberAddress.isLocal(address), "bind-address", address,
                 "an address of this machine" + (address.equals("0.0.0.0") ? ", not the wildcard address" : ""));
         HazelcastSettings defaults = HazelcastSettings.DEFAULT;
         int portCount = Math.clamp(LAST_PORT + 1L - this.port, 1, defaults.portCount());
@@ -209,22 +210,18 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
     }
 
     /**
-     * Validate the properties that control waiting for other members.
+     * Validate the weight, the labels, and the properties that control waiting for other
+     * members.
      * @throws IllegalArgumentException if a property is invalid
      */
-    public void validateJoinWait() {
+    public ClusterProperties validated() {
+        // A member validates its weight and its labels.
+        Member _ = new Member(new MemberId("example"), "", "example", this.weight, this.labels, Member.Status.UP);
         timeouts().validate();
-        check(this.join.minMembers > 0, "join.min-members", this.join.minMembers, "1 or more");
+        PropertyValidation.check(this.join.minMembers > 0, "join.min-members", this.join.minMembers, "1 or more");
         Duration wait = this.join.maxWait;
-        check(wait == null || !wait.isNegative(), "join.max-wait", String.valueOf(wait), "0 or more");
-    }
-
-    /**
-     * Create a sample member in order to validate the weight and the labels.
-     * @throws IllegalArgumentException if a property is invalid
-     */
-    public Member exampleMember() {
-        return new Member(new MemberId("example"), "", "example", this.weight, this.labels, Member.Status.UP);
+        PropertyValidation.check(wait == null || !wait.isNegative(), "join.max-wait", wait, "0 or more");
+        return this;
     }
 
     /** Return the name of the cluster. */
@@ -232,17 +229,12 @@ public record ClusterProperties(@DefaultValue("5701") int port, @DefaultValue("1
         return (this.name != null && !this.name.isBlank()) ? this.name : applicationName.get();
     }
 
-    private static void check(boolean valid, String name, Object value, String expected) {
-        if (!valid) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
-        }
-    }
-
     private void requireAddresses() {
         for (int i = 0; i < this.join.members.size(); i++) {
             String address = this.join.members.get(i);
-            check(MemberAddress.isRemote(address), "join.members[" + i + "]", "'" + address + "'", address.isBlank()
-                    ? "an address; check for an extra comma" : "host:port, with a port from 1 to 65535");
+            PropertyValidation.check(MemberAddress.isRemote(address), "join.members[" + i + "]", "'" + address + "'",
+                    address.isBlank() ? "an address; check for an extra comma"
+                            : "host:port, with a port from 1 to 65535");
         }
     }
 

@@ -145,9 +145,7 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
      * @throws IllegalArgumentException if it is invalid
      */
     public int checkedConnections() {
-        if (this.connections < 0) {
-            throw new IllegalArgumentException("connections: " + this.connections + " (expected: 0 or more)");
-        }
+        PropertyValidation.check(this.connections >= 0, "connections", this.connections, "0 or more");
         return this.connections;
     }
 
@@ -156,14 +154,11 @@ public record DurabilityProperties(@DefaultValue("none") Store store,
      * @throws IllegalArgumentException if a property is invalid
      */
     public JdbcTransactionalStore.Settings toTransactions(InstantSource clock) {
-        if (this.keyRetention.toMinutes() < 1 || this.keyRetention.toDays() > 3650) {
-            throw new IllegalArgumentException(
-                    "key-retention: " + this.keyRetention + " (expected: 1 minute to 3650 days)");
-        }
-        if (this.transactionIdleTimeout.toSeconds() < 1 || this.transactionIdleTimeout.toHours() > 24) {
-            throw new IllegalArgumentException(
-                    "transaction-idle-timeout: " + this.transactionIdleTimeout + " (expected: 1 second to 24 hours)");
-        }
+        PropertyValidation.check(this.keyRetention.toMinutes() >= 1 && this.keyRetention.toDays() <= 3650,
+                "key-retention", this.keyRetention, "1 minute to 3650 days");
+        PropertyValidation.check(
+                this.transactionIdleTimeout.toSeconds() >= 1 && this.transactionIdleTimeout.toHours() <= 24,
+                "transaction-idle-timeout", this.transactionIdleTimeout, "1 second to 24 hours");
         return new JdbcTransactionalStore.Settings(checkedTimeLimit(), this.transactionIdleTimeout, this.keyRetention,
                 clock);
     }

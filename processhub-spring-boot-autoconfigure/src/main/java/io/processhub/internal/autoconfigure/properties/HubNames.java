@@ -54,8 +54,7 @@ public final class HubNames {
     static void require(String name) {
         if (!VALID.matcher(name).matches()) {
             throw PropertyValidation.invalid(HUBS + "." + name, name,
-                    name + " (expected: a hub name of lower-case letters, digits and dashes, starting with a letter)",
-                    null);
+                    name + " (expected: a hub name of lower-case letters, digits and dashes, starting with a letter)");
         }
     }
 

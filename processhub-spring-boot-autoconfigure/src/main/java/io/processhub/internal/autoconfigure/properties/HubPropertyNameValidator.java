@@ -96,8 +96,7 @@ public final class HubPropertyNameValidator {
                 String hub = value.split(",")[0].strip();
                 throw PropertyValidation.invalid(list, value,
                         "A list of names does not define any hub. Set a property under the name of each hub, such as "
-                                + HubNames.HUBS + "." + hub + ".hub-id: " + hub,
-                        null);
+                                + HubNames.HUBS + "." + hub + ".hub-id: " + hub);
             }
         }
     }
@@ -146,7 +145,7 @@ public final class HubPropertyNameValidator {
             throw new HubStartException(name + ": " + reason + ".", "Move the secret to the expected property.");
         }
         if (reason != null) {
-            throw PropertyValidation.invalid(name.toString(), value, reason, null);
+            throw PropertyValidation.invalid(name.toString(), value, reason);
         }
     }
 
@@ -231,7 +230,8 @@ public final class HubPropertyNameValidator {
         return suggestion.isEmpty() ? null : "There is no setting '" + element + "' here" + suggestion;
     }
 
-    private static List<String> names(Class<?> type) {
+    /** Return the property names of a record's components. */
+    static List<String> names(Class<?> type) {
         return Arrays.stream(type.getRecordComponents())
             .map(RecordComponent::getName)
             .map(DataObjectPropertyName::toDashedForm)

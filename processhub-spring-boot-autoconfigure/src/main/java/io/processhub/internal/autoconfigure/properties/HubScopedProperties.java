@@ -82,7 +82,8 @@ public final class HubScopedProperties {
             return maker.get();
         }
         catch (InvalidConfigurationPropertyValueException ex) {
-            throw PropertyValidation.invalid(realName(ex.getName()), ex.getValue(), ex.getReason(), ex.getCause());
+            throw new InvalidConfigurationPropertyValueException(realName(ex.getName()), ex.getValue(), ex.getReason(),
+                    ex.getCause());
         }
     }
 

@@ -75,11 +75,6 @@ class HubScopedPropertySource implements ConfigurationPropertySource {
                 .map((name) -> FLAT.append(name.subName(this.under.getNumberOfElements())));
         }
 
-        @Override
-        public ConfigurationPropertyState containsDescendantOf(ConfigurationPropertyName name) {
-            return super.containsDescendantOf(name);
-        }
-
     }
 
 }

@@ -104,7 +104,7 @@ final class MapKeyValidator {
     }
 
     private RuntimeException invalidKey(String typed, String reason) {
-        return PropertyValidation.invalid(typed, Objects.toString(this.source.getProperty(typed), ""), reason, null);
+        return PropertyValidation.invalid(typed, Objects.toString(this.source.getProperty(typed), ""), reason);
     }
 
 }

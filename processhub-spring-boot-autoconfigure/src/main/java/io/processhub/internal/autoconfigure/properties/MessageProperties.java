@@ -57,13 +57,12 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
             @Nullable Duration maxBackoff) {
 
         ReceiverSettings toSettings(String name, int defaultAttempts) {
-            if (this.maxConcurrent != null && (this.maxConcurrent < 1 || this.maxConcurrent > 10_000)) {
-                throw new IllegalArgumentException("max-concurrent: " + this.maxConcurrent + " (expected: 1 to 10000)");
-            }
-            if (this.maxPerSecond != null && !(this.maxPerSecond >= 0.001 && this.maxPerSecond <= 10_000)) {
-                throw new IllegalArgumentException(
-                        "max-per-second: " + this.maxPerSecond + " (expected: 0.001 to 10000)");
-            }
+            PropertyValidation.check(
+                    this.maxConcurrent == null || (this.maxConcurrent >= 1 && this.maxConcurrent <= 10_000),
+                    "max-concurrent", this.maxConcurrent, "1 to 10000");
+            PropertyValidation.check(
+                    this.maxPerSecond == null || (this.maxPerSecond >= 0.001 && this.maxPerSecond <= 10_000),
+                    "max-per-second", this.maxPerSecond, "0.001 to 10000");
             return new ReceiverSettings(name, this.types.isEmpty() ? List.of(name) : List.copyOf(this.types),
                     Objects.requireNonNullElse(this.maxConcurrent, 0),
                     Objects.requireNonNullElse(this.maxPerSecond, 0.0), retries(defaultAttempts));

@@ -62,16 +62,6 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
             @DefaultValue("stay") HandoverSettings.OnFailure onHandoverFailure,
             @DefaultValue("10s") Duration childMigrationTimeout, @DefaultValue("10m") Duration maxDeferTime,
             @DefaultValue("12") int maxConcurrentMoves) {
-
-        private HandoverSettings toHandover() {
-            return new HandoverSettings(this.handoverDataWait, this.onHandoverFailure);
-        }
-
-        private HotSwap toStrategy() {
-            return new HotSwap(this.retention, this.handover, this.childMigrationTimeout, this.maxDeferTime,
-                    this.maxConcurrentMoves);
-        }
-
     }
 
     /**
@@ -80,14 +70,15 @@ public record MigrationProperties(@DefaultValue(MigrationProperties.COLD_SWAP) S
      * @throws IllegalArgumentException if a property is invalid
      */
     HandoverSettings handover() {
-        return this.hotSwap.toHandover();
+        return new HandoverSettings(this.hotSwap.handoverDataWait, this.hotSwap.onHandoverFailure);
     }
 
     public @Nullable MigrationStrategy builtIn() {
         return switch (this.strategy) {
             case COLD_SWAP ->
                 new ColdSwap(this.coldSwap.maxConcurrentMoves, this.coldSwap.handover, this.hotSwap.maxDeferTime);
-            case HOT_SWAP -> this.hotSwap.toStrategy();
+            case HOT_SWAP -> new HotSwap(this.hotSwap.retention, this.hotSwap.handover,
+                    this.hotSwap.childMigrationTimeout, this.hotSwap.maxDeferTime, this.hotSwap.maxConcurrentMoves);
             default -> null;
         };
     }

@@ -52,11 +52,6 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
      * Otherwise, starts wait for the quorum.
      */
     public record StaticQuorumOptions(@Nullable Integer quorumSize, @DefaultValue("false") boolean startupConfirm) {
-
-        private StaticQuorum toStrategy() {
-            return new StaticQuorum(required(this.quorumSize, "1 or more"), this.startupConfirm);
-        }
-
     }
 
     /**
@@ -68,11 +63,6 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
      * shutdown still counts toward the cluster size.
      */
     public record DynamicQuorumOptions(@Nullable Integer quorumSize, @DefaultValue("30s") Duration thresholdTime) {
-
-        private DynamicQuorum toStrategy() {
-            return new DynamicQuorum(required(this.quorumSize, "1 to 100 percent"), this.thresholdTime);
-        }
-
     }
 
     /**
@@ -85,11 +75,6 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
      */
     public record MajorityQuorumOptions(@DefaultValue("1") int initialClusterSize,
             @DefaultValue("true") boolean trackMaxSize) {
-
-        private MajorityQuorum toStrategy() {
-            return new MajorityQuorum(this.initialClusterSize, this.trackMaxSize);
-        }
-
     }
 
     /**
@@ -129,9 +114,12 @@ public record PartitionToleranceProperties(@DefaultValue(PartitionTolerancePrope
     @Nullable PartitionToleranceStrategy builtIn(@Nullable Duration defaultLoneOutage) {
         return switch (this.strategy) {
             case DIVERGENCE -> new Divergence();
-            case STATIC_QUORUM -> this.staticQuorum.toStrategy();
-            case DYNAMIC_QUORUM -> this.dynamicQuorum.toStrategy();
-            case MAJORITY_QUORUM -> this.majorityQuorum.toStrategy();
+            case STATIC_QUORUM ->
+                new StaticQuorum(required(this.staticQuorum.quorumSize, "1 or more"), this.staticQuorum.startupConfirm);
+            case DYNAMIC_QUORUM -> new DynamicQuorum(required(this.dynamicQuorum.quorumSize, "1 to 100 percent"),
+                    this.dynamicQuorum.thresholdTime);
+            case MAJORITY_QUORUM ->
+                new MajorityQuorum(this.majorityQuorum.initialClusterSize, this.majorityQuorum.trackMaxSize);
             case DATABASE -> this.database.toStrategy(defaultLoneOutage);
             default -> null;
         };

@@ -166,11 +166,6 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
         return strategies;
     }
 
-    /** Return the names of the selected strategies. */
-    public List<String> strategies() {
-        return List.copyOf(strategiesByKind().values());
-    }
-
     /**
      * Properties that determine how registry changes reach the other members.
      *
@@ -212,17 +207,13 @@ public record ProcessHubProperties(@DefaultValue("true") boolean enabled, @Defau
          */
         public record GossipOptions(@DefaultValue("3") int recipients, @DefaultValue("false") boolean restrictedInit,
                 @DefaultValue("100ms") Duration interval, @DefaultValue("15s") Duration syncInterval) {
-
-            private Gossip toStrategy() {
-                return new Gossip(this.recipients, this.restrictedInit, this.interval, this.syncInterval);
-            }
-
         }
 
         public @Nullable SynchronizationStrategy builtIn() {
             return switch (this.strategy) {
                 case PUBSUB -> new PubSub(this.pubsub.syncInterval);
-                case GOSSIP -> this.gossip.toStrategy();
+                case GOSSIP -> new Gossip(this.gossip.recipients, this.gossip.restrictedInit, this.gossip.interval,
+                        this.gossip.syncInterval);
                 default -> null;
             };
         }

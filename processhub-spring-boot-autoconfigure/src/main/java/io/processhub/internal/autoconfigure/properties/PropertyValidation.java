@@ -42,36 +42,32 @@ public final class PropertyValidation {
     }
 
     /**
-     * Run a validation of properties.
-     * @param prefix the prefix of the properties
-     * @throws InvalidConfigurationPropertyValueException if a property is invalid
-     */
-    public static void check(String prefix, Runnable check) {
-        try {
-            check.run();
-        }
-        catch (IllegalArgumentException ex) {
-            throw invalid(prefix, ex);
-        }
-    }
-
-    /**
      * Convert a validation failure, taking the property name and value from its message
      * if the message has the standard format.
      */
     public static InvalidConfigurationPropertyValueException invalid(String prefix, IllegalArgumentException ex) {
         Matcher message = MESSAGE.matcher(String.valueOf(ex.getMessage()));
         if (!message.matches()) {
-            return invalid(prefix, null, ex.getMessage(), ex);
+            return new InvalidConfigurationPropertyValueException(prefix, null, ex.getMessage(), ex);
         }
         String value = message.group(2);
-        return invalid(prefix + "." + message.group(1), NOT_SET.equals(value) ? null : value,
-                value + " " + message.group(3), ex);
+        return new InvalidConfigurationPropertyValueException(prefix + "." + message.group(1),
+                NOT_SET.equals(value) ? null : value, value + " " + message.group(3), ex);
     }
 
     public static InvalidConfigurationPropertyValueException invalid(String name, @Nullable Object value,
-            @Nullable String reason, @Nullable Throwable cause) {
-        return new InvalidConfigurationPropertyValueException(name, value, reason, cause);
+            String reason) {
+        return new InvalidConfigurationPropertyValueException(name, value, reason);
+    }
+
+    /**
+     * Reject an invalid value with a message in the standard format.
+     * @throws IllegalArgumentException if it is invalid
+     */
+    static void check(boolean valid, String name, @Nullable Object value, String expected) {
+        if (!valid) {
+            throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
+        }
     }
 
 }

@@ -38,17 +38,13 @@ public record RedundancyProperties(@DefaultValue(RedundancyProperties.SINGULARIT
      */
     public record ReplicationOptions(@DefaultValue("2") String factor,
             @DefaultValue("active-active") Replication.Model model, @DefaultValue("none") Replication.Signal signal) {
-
-        private Replication toStrategy() {
-            return new Replication(Replication.Factor.of(this.factor), this.model, this.signal);
-        }
-
     }
 
     public @Nullable RedundancyStrategy builtIn() {
         return switch (this.strategy) {
             case SINGULARITY -> new Singularity();
-            case REPLICATION -> this.replication.toStrategy();
+            case REPLICATION -> new Replication(Replication.Factor.of(this.replication.factor), this.replication.model,
+                    this.replication.signal);
             default -> null;
         };
     }

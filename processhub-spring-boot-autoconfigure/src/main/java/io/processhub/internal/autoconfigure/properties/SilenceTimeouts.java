@@ -32,9 +32,8 @@ public record SilenceTimeouts(@Nullable Duration configured, @Nullable Duration 
     private static final Duration THRESHOLD_LEAD = Duration.ofSeconds(6);
 
     void validate() {
-        if (this.configured != null && !this.configured.equals(silence())) {
-            throw new IllegalArgumentException("silence-timeout: " + this.configured + " (expected: 2 s to 1 min)");
-        }
+        PropertyValidation.check(this.configured == null || this.configured.equals(silence()), "silence-timeout",
+                this.configured, "2 s to 1 min");
         if (this.configured != null && this.heartbeatTimeout != null
                 && this.heartbeatTimeout.compareTo(derivedRemoval()) < 0) {
             throw new IllegalArgumentException(

@@ -20,6 +20,7 @@ import io.processhub.internal.type.SpringChildTypes;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.core.ResolvableType;
 
 /**
@@ -72,7 +73,7 @@ public final class StaticChildren {
             ChildSpec spec = spec(prefix, children.get(i));
             if (!keys.add(spec.key())) {
                 throw PropertyValidation.invalid(prefix + ".id", spec.key(),
-                        "Another child in the list has the same id.", null);
+                        "Another child in the list has the same id.");
             }
             specs.add(spec);
         }
@@ -98,13 +99,13 @@ public final class StaticChildren {
     private static ChildKey key(String prefix, @Nullable String id) {
         if (id == null) {
             throw PropertyValidation.invalid(prefix + ".id", null,
-                    "not set (expected: 1 to " + ChildKey.MAX_LENGTH + " characters)", null);
+                    "not set (expected: 1 to " + ChildKey.MAX_LENGTH + " characters)");
         }
         try {
             return new ChildKey(id);
         }
         catch (IllegalArgumentException ex) {
-            throw PropertyValidation.invalid(prefix + ".id", id, ex.getMessage(), ex);
+            throw new InvalidConfigurationPropertyValueException(prefix + ".id", id, ex.getMessage(), ex);
         }
     }
 
@@ -115,8 +116,7 @@ public final class StaticChildren {
                     "There is no child type '" + type + "' (expected: "
                             + (known.isEmpty() ? "the value of a @HubProcess annotation; no class in a scanned package"
                                     + " has one" : String.join(", ", known))
-                            + ")" + Suggestion.didYouMean(type, known),
-                    null);
+                            + ")" + Suggestion.didYouMean(type, known));
         }
         return this.types.argsType(type);
     }

@@ -17,6 +17,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -132,8 +133,9 @@ public final class StrictValueBindHandler extends AbstractBindHandler {
         }
         catch (IllegalArgumentException ex) {
             boolean secret = isSecret(property);
-            throw PropertyValidation.invalid(property.getName().toString(), secret ? HIDDEN : property.getValue(),
-                    secret ? INVALID_SECRET_MESSAGE : ex.getMessage(), secret ? null : ex);
+            throw new InvalidConfigurationPropertyValueException(property.getName().toString(),
+                    secret ? HIDDEN : property.getValue(), secret ? INVALID_SECRET_MESSAGE : ex.getMessage(),
+                    secret ? null : ex);
         }
     }
 
