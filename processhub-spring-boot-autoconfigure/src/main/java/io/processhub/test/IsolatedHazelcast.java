@@ -14,13 +14,7 @@ import org.springframework.util.ClassUtils;
  * Isolates a Hazelcast member that the application configures itself and that its hub
  * uses. Instances that the application starts programmatically are not affected.
  */
-final class IsolatedHazelcast implements BeanPostProcessor {
-
-    private final String clusterName;
-
-    private IsolatedHazelcast(String clusterName) {
-        this.clusterName = clusterName;
-    }
+record IsolatedHazelcast(String clusterName) implements BeanPostProcessor {
 
     static void addTo(ConfigurableListableBeanFactory beans, String clusterName) {
         IsolatedHazelcast alone = new IsolatedHazelcast(clusterName);

@@ -20,12 +20,10 @@ import org.springframework.cloud.client.ServiceInstance;
  * instance. Host names in the metadata are resolved on each lookup, so IP addresses are
  * preferable.
  */
-public final class ChildRoutes {
+public record ChildRoutes(List<Hub> hubs) {
 
-    private final List<Hub> hubs;
-
-    public ChildRoutes(List<Hub> hubs) {
-        this.hubs = List.copyOf(hubs);
+    public ChildRoutes {
+        hubs = List.copyOf(hubs);
     }
 
     /**

@@ -16,24 +16,15 @@ import org.springframework.context.ApplicationListener;
 /**
  * Adds this member's address to the metadata of the application's service registrations
  * before they are registered. Entries that the application has set itself are preserved.
+ *
+ * @param address supplies the address on which the member listens
  */
-public final class RegistrationMetadataPublisher
-        implements SmartInitializingSingleton, ApplicationListener<InstancePreRegisteredEvent> {
+public record RegistrationMetadataPublisher(Supplier<String> address, ObjectProvider<Registration> registrations)
+        implements
+            SmartInitializingSingleton,
+            ApplicationListener<InstancePreRegisteredEvent> {
 
     private static final Logger log = EscapingLogger.of(RegistrationMetadataPublisher.class);
-
-    private final Supplier<String> address;
-
-    private final ObjectProvider<Registration> registrations;
-
-    /**
-     * Create a publisher.
-     * @param address supplies the address on which the member listens
-     */
-    public RegistrationMetadataPublisher(Supplier<String> address, ObjectProvider<Registration> registrations) {
-        this.address = address;
-        this.registrations = registrations;
-    }
 
     /**
      * Add the metadata as soon as all singletons exist, because some service registries

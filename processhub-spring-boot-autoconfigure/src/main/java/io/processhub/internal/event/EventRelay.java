@@ -44,11 +44,6 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
 
     private boolean failed;
 
-    /** Create a relay for an application with a single hub. */
-    public EventRelay(ApplicationContext context) {
-        this(context, null);
-    }
-
     /**
      * Create a relay.
      * @param hubId the source of the events, or {@code null} to use the application

@@ -86,7 +86,7 @@ class RegistryEventsTest {
 
         @Bean
         EventRelay relay(ApplicationContext context) {
-            return new EventRelay(context);
+            return new EventRelay(context, null);
         }
 
     }
