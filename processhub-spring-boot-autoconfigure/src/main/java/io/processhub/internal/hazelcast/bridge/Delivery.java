@@ -6,13 +6,13 @@ import java.util.List;
 
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.spi.exception.RetryableException;
 import com.hazelcast.spi.exception.TargetNotMemberException;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.operationservice.ExceptionAction;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogThrottle;
@@ -25,7 +25,7 @@ import org.slf4j.Logger;
  * Hazelcast member. The response indicates whether that member runs the hub. A one-way
  * delivery has no response; see {@link Receipts}.
  */
-public final class Delivery extends Operation implements IdentifiedDataSerializable {
+public final class Delivery extends Operation implements WireSerializable {
 
     private static final Logger log = EscapingLogger.of(Delivery.class);
 
@@ -171,11 +171,6 @@ public final class Delivery extends Operation implements IdentifiedDataSerializa
     public ExceptionAction onInvocationException(Throwable failure) {
         return (failure instanceof TargetNotMemberException) ? ExceptionAction.THROW_EXCEPTION
                 : super.onInvocationException(failure);
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
     }
 
     @Override

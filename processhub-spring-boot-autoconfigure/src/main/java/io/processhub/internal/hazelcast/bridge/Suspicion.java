@@ -6,19 +6,19 @@ import java.util.UUID;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.spi.exception.RetryableException;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import com.hazelcast.spi.impl.operationservice.UrgentSystemOperation;
 import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
 
 /**
  * A Hazelcast operation that makes its receiver treat a member as failed. The master then
  * removes that member. If it is the master, the others accept its successor.
  */
-public final class Suspicion extends Operation implements IdentifiedDataSerializable, UrgentSystemOperation {
+public final class Suspicion extends Operation implements WireSerializable, UrgentSystemOperation {
 
     /** The serialized form. */
     private record Content(String node) {
@@ -52,11 +52,6 @@ public final class Suspicion extends Operation implements IdentifiedDataSerializ
         if (!(failure instanceof RetryableException)) {
             super.logError(failure);
         }
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
     }
 
     @Override

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 import com.hazelcast.aggregation.Aggregator;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.StateCopy;
@@ -19,8 +19,7 @@ import io.processhub.internal.store.StateEnvelope;
  * Collects the first keys of a range of the state map, so that each member returns at
  * most one page.
  */
-public final class EntityScan
-        implements Aggregator<Map.Entry<StateKey, StateEntry>, List<String>>, IdentifiedDataSerializable {
+public final class EntityScan implements Aggregator<Map.Entry<StateKey, StateEntry>, List<String>>, WireSerializable {
 
     private record Content(EntityCatalog.Range range, long writtenBefore, List<String> found) {
     }
@@ -68,11 +67,6 @@ public final class EntityScan
     @Override
     public List<String> aggregate() {
         return List.copyOf(this.found);
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
     }
 
     @Override

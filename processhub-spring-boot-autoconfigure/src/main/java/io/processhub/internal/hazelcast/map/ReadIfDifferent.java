@@ -1,15 +1,11 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.io.IOException;
 import java.util.Map;
 
 import com.hazelcast.core.ReadOnly;
 import com.hazelcast.map.EntryProcessor;
-import com.hazelcast.nio.ObjectDataInput;
-import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.ChildRecord;
-import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +16,11 @@ import org.jspecify.annotations.Nullable;
  * (records of removed children) is always returned, so that the caller can check whether
  * they have expired.
  */
-public final class ReadIfDifferent implements EntryProcessor<Integer, RegistryBucket, @Nullable RegistryBucket>,
-        ReadOnly, IdentifiedDataSerializable {
+public final class ReadIfDifferent extends WireObject<ReadIfDifferent.Content>
+        implements EntryProcessor<Integer, RegistryBucket, @Nullable RegistryBucket>, ReadOnly {
 
-    private record Content(long known) {
+    record Content(long known) {
     }
-
-    private long known;
 
     public ReadIfDifferent() {
         this(0);
@@ -38,13 +32,13 @@ public final class ReadIfDifferent implements EntryProcessor<Integer, RegistryBu
      * records
      */
     public ReadIfDifferent(long known) {
-        this.known = known;
+        super(WireType.READ_IF_DIFFERENT, new Content(known));
     }
 
     @Override
     public @Nullable RegistryBucket process(Map.Entry<Integer, RegistryBucket> entry) {
         RegistryBucket bucket = (entry.getValue() == null) ? new RegistryBucket() : entry.getValue();
-        boolean same = RegistryView.digest(bucket.rows()) == this.known
+        boolean same = RegistryView.digest(bucket.rows()) == content().known()
                 && bucket.rows().stream().noneMatch(ChildRecord::isRemoved);
         return same ? null : bucket;
     }
@@ -52,26 +46,6 @@ public final class ReadIfDifferent implements EntryProcessor<Integer, RegistryBu
     @Override
     public @Nullable EntryProcessor<Integer, RegistryBucket, @Nullable RegistryBucket> getBackupProcessor() {
         return null;
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
-    }
-
-    @Override
-    public int getClassId() {
-        return WireType.READ_IF_DIFFERENT.id();
-    }
-
-    @Override
-    public void writeData(ObjectDataOutput out) throws IOException {
-        Wire.write(out, new Content(this.known));
-    }
-
-    @Override
-    public void readData(ObjectDataInput in) throws IOException {
-        this.known = Wire.read(in, Content.class).known();
     }
 
 }

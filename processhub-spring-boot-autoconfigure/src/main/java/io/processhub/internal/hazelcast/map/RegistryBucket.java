@@ -10,10 +10,10 @@ import java.util.TreeMap;
 
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.runtime.ChildTable;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * before its backups exist. A bucket is never modified once it is in the map, so any
  * thread may read it.
  */
-public final class RegistryBucket implements IdentifiedDataSerializable {
+public final class RegistryBucket implements WireSerializable {
 
     /** The number of buckets. This is part of the wire format. */
     static final int COUNT = ChildTable.BUCKETS;
@@ -161,11 +161,6 @@ public final class RegistryBucket implements IdentifiedDataSerializable {
     /** Return whether a merge on this member has produced this bucket. */
     boolean isMerged() {
         return this.merged;
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
     }
 
     @Override

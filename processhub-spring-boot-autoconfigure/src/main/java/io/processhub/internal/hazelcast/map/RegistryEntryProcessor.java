@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,12 +7,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 import com.hazelcast.map.EntryProcessor;
-import com.hazelcast.nio.ObjectDataInput;
-import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireObject;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.protocol.RegistryCommand;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Applies commands atomically to the records of one {@link RegistryBucket}. Backups
  * receive the changed records instead of the commands, so they cannot diverge.
  */
-public final class RegistryEntryProcessor
-        implements EntryProcessor<Integer, RegistryBucket, RowList>, IdentifiedDataSerializable {
+public final class RegistryEntryProcessor extends WireObject<RegistryEntryProcessor.Content>
+        implements EntryProcessor<Integer, RegistryBucket, RowList> {
 
-    private record Content(List<RegistryCommand> commands) {
+    record Content(List<RegistryCommand> commands) {
     }
-
-    private List<RegistryCommand> commands;
 
     private @Nullable RegistryBackupProcessor stored;
 
@@ -37,15 +31,15 @@ public final class RegistryEntryProcessor
     }
 
     public RegistryEntryProcessor(List<RegistryCommand> commands) {
-        this.commands = commands;
+        super(WireType.APPLY_COMMANDS, new Content(commands));
     }
 
     @Override
     public RowList process(Map.Entry<Integer, RegistryBucket> entry) {
         RegistryBucket bucket = entry.getValue();
         SortedMap<ChildKey, @Nullable ChildRecord> changes = new TreeMap<>();
-        List<@Nullable ChildRecord> rows = new ArrayList<>(this.commands.size());
-        for (RegistryCommand command : this.commands) {
+        List<@Nullable ChildRecord> rows = new ArrayList<>(content().commands().size());
+        for (RegistryCommand command : content().commands()) {
             ChildRecord before = (bucket == null) ? null : bucket.row(command.key());
             ChildRecord after = command.apply(before);
             if (after != before) {
@@ -67,26 +61,6 @@ public final class RegistryEntryProcessor
     @SuppressWarnings({ "unchecked", "rawtypes" })
     public @Nullable EntryProcessor<Integer, RegistryBucket, RowList> getBackupProcessor() {
         return (EntryProcessor) this.stored;
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
-    }
-
-    @Override
-    public int getClassId() {
-        return WireType.APPLY_COMMANDS.id();
-    }
-
-    @Override
-    public void writeData(ObjectDataOutput out) throws IOException {
-        Wire.write(out, new Content(this.commands));
-    }
-
-    @Override
-    public void readData(ObjectDataInput in) throws IOException {
-        this.commands = Wire.read(in, Content.class).commands();
     }
 
 }

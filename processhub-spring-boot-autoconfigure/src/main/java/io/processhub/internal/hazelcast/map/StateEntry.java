@@ -4,8 +4,8 @@ import java.io.IOException;
 
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.StateCopy;
@@ -13,7 +13,7 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /** A value of the state map. It is never modified once it is in the map. */
-public final class StateEntry implements IdentifiedDataSerializable {
+public final class StateEntry implements WireSerializable {
 
     private StateCopy copy = StateCopy.of(new StoredState(0, 0, 0, null));
 
@@ -57,11 +57,6 @@ public final class StateEntry implements IdentifiedDataSerializable {
 
     static @Nullable StateCopy copyOf(@Nullable StateEntry entry) {
         return (entry == null) ? null : entry.copy;
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
     }
 
     @Override

@@ -10,9 +10,9 @@ import java.util.Objects;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
 import io.processhub.internal.store.StateCommand;
 import io.processhub.internal.store.StateCopy;
@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Applies commands to the states of children, at most one command per child. Backups
  * receive the changed states instead of the commands, so they cannot diverge.
  */
-public final class StateEntryProcessor
-        implements EntryProcessor<StateKey, StateEntry, StateEntry>, IdentifiedDataSerializable {
+public final class StateEntryProcessor implements EntryProcessor<StateKey, StateEntry, StateEntry>, WireSerializable {
 
     private record Content(List<StateCommand> commands) {
     }
@@ -64,11 +63,6 @@ public final class StateEntryProcessor
     @SuppressWarnings({ "unchecked", "rawtypes" })
     public @Nullable EntryProcessor<StateKey, StateEntry, StateEntry> getBackupProcessor() {
         return this.changes.isEmpty() ? null : (EntryProcessor) new StateBackupProcessor(this.changes);
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
     }
 
     @Override

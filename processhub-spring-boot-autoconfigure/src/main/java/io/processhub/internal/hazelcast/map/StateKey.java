@@ -4,17 +4,17 @@ import java.io.IOException;
 
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
-import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.partition.PartitionAware;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.wire.Wire;
+import io.processhub.internal.hazelcast.wire.WireSerializable;
 import io.processhub.internal.hazelcast.wire.WireType;
 
 /**
  * A key of the state map. It places a child's state in the same partition as its registry
  * record, so that one operation can process the states of children that move together.
  */
-public final class StateKey implements PartitionAware<Integer>, IdentifiedDataSerializable {
+public final class StateKey implements PartitionAware<Integer>, WireSerializable {
 
     private String child = "";
 
@@ -47,11 +47,6 @@ public final class StateKey implements PartitionAware<Integer>, IdentifiedDataSe
     @Override
     public String toString() {
         return this.child;
-    }
-
-    @Override
-    public int getFactoryId() {
-        return WireType.FACTORY_ID;
     }
 
     @Override
