@@ -3,10 +3,11 @@ package io.processhub.internal.hazelcast.bridge;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-import com.hazelcast.instance.BuildInfoProvider;
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.util.AddressUtil;
 import com.hazelcast.internal.util.AddressUtil.AddressHolder;
 import com.hazelcast.internal.util.ThreadUtil;
@@ -25,9 +26,9 @@ public final class HazelcastInternals {
     private HazelcastInternals() {
     }
 
-    /** Return the version of Hazelcast on the class path. */
+    /** Return the version of Hazelcast on the class path, from its jar's manifest. */
     public static String version() {
-        return BuildInfoProvider.getBuildInfo().getVersion();
+        return Objects.toString(HazelcastInstance.class.getPackage().getImplementationVersion(), "(unknown version)");
     }
 
     public static boolean isPartitionThread() {

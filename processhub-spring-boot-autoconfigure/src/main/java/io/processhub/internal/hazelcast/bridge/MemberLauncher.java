@@ -3,10 +3,13 @@ package io.processhub.internal.hazelcast.bridge;
 import java.io.EOFException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Function;
 
 import com.hazelcast.cluster.Address;
+import com.hazelcast.config.AliasedDiscoveryConfig;
 import com.hazelcast.config.Config;
+import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.AddressPicker;
 import com.hazelcast.instance.EndpointQualifier;
@@ -18,7 +21,6 @@ import com.hazelcast.instance.impl.NodeExtension;
 import com.hazelcast.internal.cluster.Joiner;
 import com.hazelcast.internal.cluster.impl.DiscoveryJoiner;
 import com.hazelcast.internal.cluster.impl.TcpIpJoiner;
-import com.hazelcast.internal.config.AliasedDiscoveryConfigUtils;
 import com.hazelcast.internal.networking.Channel;
 import com.hazelcast.internal.networking.ChannelInitializer;
 import com.hazelcast.internal.networking.HandlerStatus;
@@ -149,7 +151,7 @@ public final class MemberLauncher {
         public @Nullable Joiner createJoiner(Node node) {
             Joiner joiner = super.createJoiner(node);
             if (joiner instanceof DiscoveryJoiner) {
-                return new DiscoveringJoiner(node, usesPublicAddresses(node, new MemberNode(node)), this.callbacks);
+                return new DiscoveringJoiner(node, usesPublicAddresses(node), this.callbacks);
             }
             return (joiner instanceof TcpIpJoiner) ? new ListJoiner(node, this.callbacks) : joiner;
         }
@@ -158,10 +160,15 @@ public final class MemberLauncher {
          * Return whether discovery uses public addresses. This repeats the check that
          * Hazelcast makes when it creates its own {@link DiscoveryJoiner}.
          */
-        private static boolean usesPublicAddresses(Node node, MemberNode member) {
+        private static boolean usesPublicAddresses(Node node) {
+            JoinConfig join = new MemberNode(node).joinConfig();
+            List<AliasedDiscoveryConfig<?>> clouds = List.of(join.getAwsConfig(), join.getGcpConfig(),
+                    join.getAzureConfig(), join.getKubernetesConfig(), join.getEurekaConfig());
+            List<AliasedDiscoveryConfig<?>> enabled = clouds.stream()
+                .filter(AliasedDiscoveryConfig::isEnabled)
+                .toList();
             return node.getProperties().getBoolean(ClusterProperty.DISCOVERY_SPI_PUBLIC_IP_ENABLED)
-                    || AliasedDiscoveryConfigUtils.allUsePublicAddress(
-                            AliasedDiscoveryConfigUtils.aliasedDiscoveryConfigsFrom(member.joinConfig()));
+                    || !enabled.isEmpty() && enabled.stream().allMatch(AliasedDiscoveryConfig::isUsePublicIp);
         }
 
     }

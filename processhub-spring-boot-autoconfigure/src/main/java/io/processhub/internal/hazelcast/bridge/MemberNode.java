@@ -26,8 +26,8 @@ import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.impl.MemberImpl;
+import com.hazelcast.config.AdvancedNetworkConfig;
 import com.hazelcast.config.Config;
-import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.MemberLeftException;
@@ -50,7 +50,6 @@ import com.hazelcast.internal.partition.membergroup.DefaultMemberGroup;
 import com.hazelcast.internal.partition.membergroup.MemberGroupFactory;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
-import com.hazelcast.internal.util.ConcurrencyUtil;
 import com.hazelcast.logging.LogListener;
 import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.partitiongroup.MemberGroup;
@@ -94,7 +93,8 @@ public final class MemberNode {
 
     /** Return the join settings of the network configuration that is in effect. */
     public JoinConfig joinConfig() {
-        return ConfigAccessor.getActiveMemberNetworkConfig(config()).getJoin();
+        AdvancedNetworkConfig advanced = config().getAdvancedNetworkConfig();
+        return advanced.isEnabled() ? advanced.getJoin() : config().getNetworkConfig().getJoin();
     }
 
     /** Return this member's ID, which changes when it merges into another cluster. */
@@ -302,7 +302,7 @@ public final class MemberNode {
             // may make only asynchronous calls.
             .setAsync()
             .invoke()
-            .whenCompleteAsync(callback, ConcurrencyUtil.CALLER_RUNS);
+            .whenCompleteAsync(callback, Runnable::run);
     }
 
     /** Send a {@linkplain Delivery#oneWay one-way} delivery to a member. */

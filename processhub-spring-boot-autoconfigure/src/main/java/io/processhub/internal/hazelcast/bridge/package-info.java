@@ -24,9 +24,8 @@
  * <li>{@link MasterChangeListener} runs a task on Hazelcast's migration thread. No
  * property shortens that thread's sleep after the master has crashed.</li>
  * <li>{@link SteadyClock} extends Hazelcast's clock, which has no public interface.</li>
- * <li>{@link HazelcastInternals} reads Hazelcast's version, parses addresses as Hazelcast
- * does, and recognizes partition threads. There is no public equivalent that works before
- * a member has started or inside a map store.</li>
+ * <li>{@link HazelcastInternals} parses addresses as Hazelcast does, and recognizes
+ * partition threads. The public API can do neither.</li>
  * </ul>
  */
 @NullMarked
