@@ -49,11 +49,10 @@ public final class LocalMembers extends TcpIpConfig {
 
     @Override
     public List<String> getMembers() {
-        String host = this.address.contains(":") ? "[" + this.address + "]" : this.address;
         IntStream ports = IntStream.range(this.port, this.port + this.count);
         return Stream
             .concat((isPattern() ? ports : ports.parallel().filter(this::isListenedTo))
-                .mapToObj((each) -> host + ":" + each), super.getMembers().stream())
+                .mapToObj((each) -> ListedMembers.format(this.address, each)), super.getMembers().stream())
             .toList();
     }
 

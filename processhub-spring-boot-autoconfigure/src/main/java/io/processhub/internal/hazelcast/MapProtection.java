@@ -1,14 +1,13 @@
 package io.processhub.internal.hazelcast;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.splitbrainprotection.SplitBrainProtection;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.MapQuorum;
 import io.processhub.internal.hazelcast.map.HazelcastHeartbeat;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.time.Polling;
 
 /**
  * Waits for the split-brain protection that {@link HazelcastConfigs#protect} configures.
@@ -39,11 +38,7 @@ public final class MapProtection {
         }
         SplitBrainProtection protection = hazelcast.getSplitBrainProtectionService().getSplitBrainProtection(name);
         Duration longest = HazelcastHeartbeat.of(hazelcast.getConfig()).interval().plus(MARGIN);
-        long end = Time.after(longest);
-        while (!protection.hasMinimumSize() && quorum.apply(hazelcast.getCluster().getMembers())
-                && !Time.hasPassed(end)) {
-            TimeUnit.MILLISECONDS.sleep(10);
-        }
+        Polling.await(() -> protection.hasMinimumSize() || !quorum.apply(hazelcast.getCluster().getMembers()), longest);
     }
 
 }

@@ -140,18 +140,14 @@ public final class MemberCustomizer implements MemberLauncher.Callbacks {
         return node.isJoined() ? node.connectedAddresses() : List.of();
     }
 
-    /** Return whether the member searches the ports of this machine. */
-    private static boolean scansLocalPorts(MemberNode node) {
-        return node.joinConfig().getTcpIpConfig() instanceof LocalMembers;
-    }
-
     /**
      * Return how long to keep probing a port that does not respond. A scanned local port
      * is not waited for, because it may belong to any program. A starting member does
      * wait for a configured address, because that almost certainly belongs to a member.
      */
     private static Duration probeTimeout(MemberNode node) {
-        return (scansLocalPorts(node) || node.isJoined()) ? Duration.ZERO : PAUSED_PEER_TIMEOUT;
+        boolean scansLocalPorts = node.joinConfig().getTcpIpConfig() instanceof LocalMembers;
+        return (scansLocalPorts || node.isJoined()) ? Duration.ZERO : PAUSED_PEER_TIMEOUT;
     }
 
     /** Return the addresses that do not belong to current members. */

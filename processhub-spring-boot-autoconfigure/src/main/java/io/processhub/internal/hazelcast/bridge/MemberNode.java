@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -292,9 +291,12 @@ public final class MemberNode {
     }
 
     /**
-     * Send messages to a member. The callback runs on the thread that completes the call.
+     * Send messages to a member. The result completes on the thread that completes the
+     * call.
      */
-    public void send(Delivery delivery, Member target, BiConsumer<Object, @Nullable Throwable> callback) {
+    public CompletableFuture<Object> send(Delivery delivery, Member target) {
+        // Hazelcast's own future would run its callbacks on another thread.
+        CompletableFuture<Object> response = new CompletableFuture<>();
         this.node.getNodeEngine()
             .getOperationService()
             .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, delivery.setCallerUuid(id()), target.getAddress())
@@ -302,7 +304,15 @@ public final class MemberNode {
             // may make only asynchronous calls.
             .setAsync()
             .invoke()
-            .whenCompleteAsync(callback, Runnable::run);
+            .whenCompleteAsync((result, failure) -> {
+                if (failure != null) {
+                    response.completeExceptionally(failure);
+                }
+                else {
+                    response.complete(result);
+                }
+            }, Runnable::run);
+        return response;
     }
 
     /** Send a {@linkplain Delivery#oneWay one-way} delivery to a member. */

@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import com.hazelcast.cluster.Member;
@@ -172,8 +173,8 @@ public final class HazelcastCluster implements Cluster {
         List<CompletableFuture<Boolean>> responses = new ArrayList<>();
         for (Member member : this.hazelcast.getCluster().getMembers()) {
             if (!member.localMember() && !isCallOnly(member)) {
-                CompletableFuture<Object> response = new CompletableFuture<>();
-                invoke(member.getUuid().toString(), new Delivery(this.hubId, false, List.of(), 0), response);
+                CompletableFuture<Object> response = invoke(member.getUuid().toString(),
+                        new Delivery(this.hubId, false, List.of(), 0));
                 responses.add(response.orTimeout(1, TimeUnit.SECONDS).handle((runs, _) -> Boolean.TRUE.equals(runs)));
             }
         }
@@ -192,7 +193,8 @@ public final class HazelcastCluster implements Cluster {
 
     /**
      * Only Hazelcast's oldest member can remove a node, and coordinators do not see it if
-     * it only calls. In this version, the oldest worker makes it do so.
+     * it only calls. If ProcessHub has started that member, the oldest worker makes it do
+     * so instead.
      */
     private boolean sendToCallOnlyMaster(Message message) {
         Optional<Member> master = (message instanceof VotingMessage.RemovalRequest) ? this.hazelcast.getCluster()
@@ -217,7 +219,7 @@ public final class HazelcastCluster implements Cluster {
                 undelivered(parcels);
             }
             else if (member.localMember()) {
-                parcels.forEach((parcel) -> deliverHere(parcel.message()));
+                parcels.forEach((parcel) -> notifyHub((hub) -> hub.received(parcel.message())));
             }
             else if (isMerging()) {
                 // This node must not restore a quorum or move a child before its states
@@ -275,44 +277,26 @@ public final class HazelcastCluster implements Cluster {
         return SharedTexts.of(() -> this.hazelcast.<String, String>getMap("processhub.texts." + this.hubId));
     }
 
-    private void deliverHere(Message message) {
+    private void notifyHub(Consumer<Listener> notification) {
         if (this.hazelcast.getUserContext().get(Delivery.address(this.hubId)) instanceof Listener listener) {
-            listener.received(message);
-        }
-    }
-
-    private void absent(String node) {
-        if (this.hazelcast.getUserContext().get(Delivery.address(this.hubId)) instanceof Listener listener) {
-            listener.absent(node);
+            notification.accept(listener);
         }
     }
 
     private void undelivered(List<Parcel> parcels) {
-        if (this.hazelcast.getUserContext().get(Delivery.address(this.hubId)) instanceof Listener listener) {
-            parcels.forEach((parcel) -> listener.undelivered(parcel.message()));
-        }
+        notifyHub((hub) -> parcels.forEach((parcel) -> hub.undelivered(parcel.message())));
     }
 
-    private void invoke(String node, Delivery delivery, CompletableFuture<Object> answer) {
+    private CompletableFuture<Object> invoke(String node, Delivery delivery) {
         try {
             Member member = member(node);
             if (member == null) {
                 throw new IllegalStateException("Node " + node + " is not in the cluster");
             }
-            MemberNode.of(this.hazelcast)
-                .send(delivery, member, (delivered, failure) -> complete(answer, delivered, failure));
+            return MemberNode.of(this.hazelcast).send(delivery, member);
         }
         catch (RuntimeException ex) {
-            answer.completeExceptionally(ex);
-        }
-    }
-
-    private static void complete(CompletableFuture<Object> answer, Object delivered, @Nullable Throwable failure) {
-        if (failure != null) {
-            answer.completeExceptionally(failure);
-        }
-        else {
-            answer.complete(delivered);
+            return CompletableFuture.failedFuture(ex);
         }
     }
 
@@ -357,17 +341,13 @@ public final class HazelcastCluster implements Cluster {
             // The target would not recognize a copy that arrives from another node ID.
             List<Parcel> parcels = this.localId.equals(this.local.id()) ? queued
                     : queued.stream().filter((parcel) -> parcel.number() == 0).toList();
-            CompletableFuture<Object> answer = new CompletableFuture<>();
             Delivery delivery = new Delivery(HazelcastCluster.this.hubId, urgent, parcels, this.receipts.receipt());
-            if (this.repeats && !urgent && !parcels.isEmpty()) {
-                new RepeatedDelivery(delivery, this::attempt, this.inquiries, answer).start();
-            }
-            else {
-                invoke(this.node, delivery, answer);
-            }
+            CompletableFuture<Object> answer = (this.repeats && !urgent && !parcels.isEmpty())
+                    ? new RepeatedDelivery(delivery, this::attempt, this.inquiries).start()
+                    : invoke(this.node, delivery);
             answer.thenAccept((response) -> {
                 if (!response.equals(true)) {
-                    absent(this.node);
+                    notifyHub((hub) -> hub.absent(this.node));
                     undelivered(parcels.subList(response.equals(Delivery.ONLY_FIRST) ? 1 : 0, parcels.size()));
                 }
             });
@@ -377,14 +357,11 @@ public final class HazelcastCluster implements Cluster {
         }
 
         private CompletableFuture<Object> attempt(Delivery delivery) {
-            CompletableFuture<Object> response = new CompletableFuture<>();
-            if (this.localId.equals(this.local.id())) {
-                invoke(this.node, delivery, response);
+            if (!this.localId.equals(this.local.id())) {
+                return CompletableFuture
+                    .failedFuture(new IllegalStateException("This node has merged into another cluster"));
             }
-            else {
-                response.completeExceptionally(new IllegalStateException("This node has merged into another cluster"));
-            }
-            return response;
+            return invoke(this.node, delivery);
         }
 
         @Override

@@ -69,10 +69,6 @@ final class Parcel implements Delivery.Payload {
         return this.message;
     }
 
-    boolean carries(Message message) {
-        return this.message == message;
-    }
-
     @Override
     public synchronized byte[] bytes() {
         if (this.bytes == null) {

@@ -28,7 +28,7 @@ final class RepeatedDelivery {
 
     private final DeliveryTimer timer;
 
-    private final CompletableFuture<Object> response;
+    private final CompletableFuture<Object> response = new CompletableFuture<>();
 
     private final AtomicInteger copies = new AtomicInteger();
 
@@ -36,17 +36,17 @@ final class RepeatedDelivery {
      * Create an instance that has sent nothing yet.
      * @param timer a timer with the {@link #INTERVAL} that no other delivery is using
      */
-    RepeatedDelivery(Delivery delivery, Function<Delivery, CompletableFuture<Object>> transport, DeliveryTimer timer,
-            CompletableFuture<Object> response) {
+    RepeatedDelivery(Delivery delivery, Function<Delivery, CompletableFuture<Object>> transport, DeliveryTimer timer) {
         this.delivery = delivery;
         this.transport = transport;
         this.timer = timer;
-        this.response = response;
     }
 
-    void start() {
+    /** Send the delivery, and return its response. */
+    CompletableFuture<Object> start() {
         scheduleInquiry();
         send(this.delivery.numbered(this.batch), 0);
+        return this.response;
     }
 
     private void scheduleInquiry() {

@@ -7,10 +7,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.ChildKey;
@@ -26,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Rejections by the durable store are an exception: they are reported together after the
  * last response.
  */
-final class BucketResponses extends CompletableFuture<List<@Nullable ChildRecord>> {
+final class BucketResponses extends TimedResponse<List<@Nullable ChildRecord>> {
 
     private final List<ChildKey> keys;
 
@@ -34,23 +31,18 @@ final class BucketResponses extends CompletableFuture<List<@Nullable ChildRecord
 
     private final AtomicInteger missingParts;
 
-    private final Duration timeout;
-
     /**
      * The durable store's reason for each rejected command, by the command's position.
      */
     private final Map<Integer, String> rejections = new ConcurrentHashMap<>();
 
     BucketResponses(List<ChildKey> keys, int parts, Duration timeout) {
+        super("registry map", timeout);
         this.keys = keys;
         this.rows = new ChildRecord[keys.size()];
         this.missingParts = new AtomicInteger(parts);
-        this.timeout = timeout;
         if (parts == 0) {
             complete(List.of());
-        }
-        else {
-            orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -94,15 +86,6 @@ final class BucketResponses extends CompletableFuture<List<@Nullable ChildRecord
         List<@Nullable ChildRecord> some = new ArrayList<>(this.rows.length);
         Collections.addAll(some, this.rows);
         completeExceptionally(new RejectedCommandsException(some, reasons));
-    }
-
-    /** Add a message to the JDK's timeout exception, which has none. */
-    @Override
-    public boolean completeExceptionally(Throwable failure) {
-        boolean late = failure instanceof TimeoutException && failure.getMessage() == null;
-        return super.completeExceptionally(late
-                ? new TimeoutException("The registry map did not respond within " + this.timeout.toMillis() + " ms")
-                : failure);
     }
 
 }

@@ -81,17 +81,9 @@ public final class HazelcastRegistryMap implements RegistryMap {
     @Override
     public CompletionStage<CoordinatorInput.Scanned> scan(RegistryView view, Instant expiredBefore,
             Set<String> others) {
-        CompletableFuture<CoordinatorInput.Scanned> answer = new CompletableFuture<>();
-        Thread.ofVirtual().name(this.name + "-scan").start(() -> {
-            try {
-                answer.complete(
-                        new RegistryScan(view, expiredBefore.toEpochMilli()).of(this.hazelcast, this.name, others));
-            }
-            catch (RuntimeException ex) {
-                answer.completeExceptionally(ex);
-            }
-        });
-        return answer;
+        return CompletableFuture.supplyAsync(
+                () -> new RegistryScan(view, expiredBefore.toEpochMilli()).of(this.hazelcast, this.name, others),
+                Thread.ofVirtual().name(this.name + "-scan")::start);
     }
 
 }

@@ -6,14 +6,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
@@ -99,7 +96,7 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
 
     @Override
     public CompletionStage<StateCopy> open(StateClaim claim) {
-        return submit(new StateCommand.Open(claim), false, Objects::requireNonNull);
+        return send(new StateCommand.Open(claim), false).thenApply(Objects::requireNonNull);
     }
 
     @Override
@@ -110,7 +107,7 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
 
     @Override
     public CompletionStage<@Nullable StateCopy> check(StateClaim claim) {
-        return queue(claim.key(), false).send(StateCommand.Forget.check(claim.key()));
+        return send(StateCommand.Forget.check(claim.key()), false);
     }
 
     @Override
@@ -142,9 +139,7 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
             // Name the entry's epoch, which is the only condition that earlier versions
             // check.
             if (entry != null && !StateCopy.of(entry).hasContent()) {
-                submit(new StateCommand.Forget(key, entry.epoch(), before.toEpochMilli()), false, Optional::ofNullable)
-                    .toCompletableFuture()
-                    .join();
+                send(new StateCommand.Forget(key, entry.epoch(), before.toEpochMilli()), false).join();
             }
         }
     }
@@ -175,7 +170,7 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
     }
 
     private CompletionStage<Stamp> save(StateClaim claim, long version, byte[] bytes, boolean strict) {
-        return submit(new StateCommand.Save(claim, version, bytes), strict, (after) -> {
+        return send(new StateCommand.Save(claim, version, bytes), strict).thenApply((after) -> {
             StateCopy there = Objects.requireNonNull(after);
             return new Stamp(there.epoch(), there.version());
         });
@@ -183,22 +178,19 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
 
     @Override
     public CompletionStage<?> delete(ChildKey key, long epoch) {
-        return submit(new StateCommand.Forget(key, epoch), false, Optional::ofNullable);
+        return send(new StateCommand.Forget(key, epoch), false);
     }
 
-    private <T> CompletionStage<T> submit(StateCommand command, boolean strict,
-            Function<@Nullable StateCopy, T> reading) {
-        return queue(command.key(), strict).send(command).thenApply(reading);
-    }
-
-    private StateQueue<StateCommand, StateCopy> queue(ChildKey child, boolean strict) {
-        return (strict ? this.strictQueues : this.queues).computeIfAbsent(RegistryBucket.of(child),
-                (bucket) -> new StateQueue<>(BATCH_TIMEOUT, (batch) -> apply(batch, strict)));
+    private CompletableFuture<@Nullable StateCopy> send(StateCommand command, boolean strict) {
+        StateQueue<StateCommand, StateCopy> queue = (strict ? this.strictQueues : this.queues).computeIfAbsent(
+                RegistryBucket.of(command.key()),
+                (_) -> new StateQueue<>(BATCH_TIMEOUT, (batch) -> apply(batch, strict)));
+        return queue.send(command);
     }
 
     /** Execute a batch, with one timeout for all its commands. */
     private CompletionStage<Map<ChildKey, StateCopy>> apply(List<StateCommand> commands, boolean strict) {
-        TimedResponse<Map<ChildKey, StateCopy>> answer = new TimedResponse<>(this.timeLimit);
+        TimedResponse<Map<ChildKey, StateCopy>> answer = new TimedResponse<>("state map", this.timeLimit);
         // Send from a short-lived thread instead of the child's thread. Hazelcast keeps 8
         // KB buffers for each thread that serializes, until that thread ends.
         Thread.startVirtualThread(() -> {
@@ -234,26 +226,6 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
         else {
             to.complete(value);
         }
-    }
-
-    /** Adds a message to the JDK's timeout exception, which has none. */
-    private static final class TimedResponse<T> extends CompletableFuture<T> {
-
-        private final Duration timeLimit;
-
-        TimedResponse(Duration timeLimit) {
-            this.timeLimit = timeLimit;
-            orTimeout(timeLimit.toNanos(), TimeUnit.NANOSECONDS);
-        }
-
-        @Override
-        public boolean completeExceptionally(Throwable failure) {
-            boolean late = failure instanceof TimeoutException && failure.getMessage() == null;
-            return super.completeExceptionally(late
-                    ? new TimeoutException("The state map did not respond within " + this.timeLimit.toMillis() + " ms")
-                    : failure);
-        }
-
     }
 
 }

@@ -83,12 +83,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
     @Override
     public Map<StateKey, StateEntry> loadAll(Collection<StateKey> keys) {
         Map<StateKey, StateEntry> loaded = new HashMap<>();
-        for (StateKey key : keys) {
-            StateEntry entry = load(key);
-            if (entry != null) {
-                loaded.put(key, entry);
-            }
-        }
+        keys.forEach((key) -> loaded.compute(key, (_, _) -> load(key)));
         return loaded;
     }
 

@@ -65,7 +65,7 @@ class DeliveryQueuesTest {
     private record Sent(boolean urgent, List<Parcel> parcels, CompletableFuture<Boolean> confirmation) {
 
         boolean carries(Message message) {
-            return this.parcels.stream().anyMatch((parcel) -> parcel.carries(message));
+            return this.parcels.stream().anyMatch((parcel) -> parcel.message() == message);
         }
 
     }
@@ -90,8 +90,8 @@ class DeliveryQueuesTest {
         assertThat(this.sent).hasSize(2);
         List<Parcel> second = this.sent.getLast().parcels;
         assertThat(second).hasSize(2);
-        assertThat(second.getFirst().carries(messages.get(1))).isTrue();
-        assertThat(second.getLast().carries(messages.get(2))).isTrue();
+        assertThat(second.getFirst().message()).isSameAs(messages.get(1));
+        assertThat(second.getLast().message()).isSameAs(messages.get(2));
     }
 
     @Test

@@ -17,14 +17,14 @@ class RepeatedDeliveryTest {
 
     private final BlockingQueue<CompletableFuture<Object>> requests = new LinkedBlockingQueue<>();
 
-    private final CompletableFuture<Object> response = new CompletableFuture<>();
+    private CompletableFuture<Object> response;
 
     private void start(Duration interval) {
-        new RepeatedDelivery(new Delivery(), (_) -> {
+        this.response = new RepeatedDelivery(new Delivery(), (_) -> {
             CompletableFuture<Object> request = new CompletableFuture<>();
             this.requests.add(request);
             return request;
-        }, new DeliveryTimer(interval), this.response).start();
+        }, new DeliveryTimer(interval)).start();
     }
 
     @Test
