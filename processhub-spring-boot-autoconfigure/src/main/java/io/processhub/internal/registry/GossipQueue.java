@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
@@ -69,14 +70,14 @@ public final class GossipQueue {
             .toList();
         this.roundsLeft.replaceAll((key, rounds) -> rounds - 1);
         this.roundsLeft.values().removeIf((rounds) -> rounds == 0);
-        return rows.isEmpty() ? List.of() : to(recipients(others), rows);
+        return rows.isEmpty() ? List.of() : to(recipients(others), rows, Message.GossipRecords::new);
     }
 
     /** Return the actions that send the records to the members. */
-    static List<Effect> to(List<Member> members, List<ChildRecord> rows) {
+    static List<Effect> to(List<Member> members, List<ChildRecord> rows, Function<List<ChildRecord>, Message> format) {
         List<Effect> sends = new ArrayList<>();
         for (List<ChildRecord> chunk : Outbox.chunks(rows)) {
-            Message message = new Message.GossipRecords(chunk);
+            Message message = format.apply(chunk);
             members.forEach((member) -> sends.add(new Effect.Send(member.node(), message)));
         }
         return sends;

@@ -258,7 +258,7 @@ public final class MembershipHandshake {
     /** Ask all members to refresh the child sources that they poll. */
     public void refresh() {
         this.member.membership().others().forEach((other) -> this.member.send(other.node(), new Message.Refresh()));
-        publish(new ProcessHubEvent.RefreshWanted());
+        this.member.publishEvent(new ProcessHubEvent.RefreshWanted());
     }
 
     public void goodbye() {
@@ -284,19 +284,15 @@ public final class MembershipHandshake {
         Set<MemberId> here = ids(after);
         after.stream()
             .filter((member) -> !known.contains(member.id()))
-            .forEach((member) -> publish(new ProcessHubEvent.MemberJoined(member)));
+            .forEach((member) -> this.member.publishEvent(new ProcessHubEvent.MemberJoined(member)));
         before.stream()
             .filter((member) -> !here.contains(member.id()))
-            .forEach((member) -> publish(new ProcessHubEvent.MemberLeft(member)));
+            .forEach((member) -> this.member.publishEvent(new ProcessHubEvent.MemberLeft(member)));
         this.changed.run();
     }
 
     private static Set<MemberId> ids(List<Member> members) {
         return members.stream().map(Member::id).collect(Collectors.toSet());
-    }
-
-    private void publish(ProcessHubEvent event) {
-        this.member.publishEvent(event);
     }
 
 }

@@ -17,25 +17,9 @@ import io.processhub.internal.quorum.QuorumProtocol;
  * Groups the components that hold this member's view of the registry, change the registry
  * map, and synchronize the view with other members.
  */
-public final class Registry {
-
-    private final RegistryView view;
-
-    private final RegistryUpdates updates;
-
-    private final MapCalls calls;
-
-    private final FreshReads freshReads;
-
-    private final TombstoneRetention retention;
-
-    private final FirstSync firstSync;
-
-    private final Synchronizer synchronizer;
-
-    private final RegistryBroadcaster broadcaster;
-
-    private final UpdateRequests updateRequests;
+public record Registry(RegistryView view, RegistryUpdates updates, MapCalls calls, FreshReads freshReads,
+        TombstoneRetention retention, FirstSync firstSync, Synchronizer synchronizer, RegistryBroadcaster broadcaster,
+        UpdateRequests updateRequests) {
 
     /**
      * Create the registry components of a newly started member.
@@ -47,19 +31,17 @@ public final class Registry {
     public Registry(LocalMember member, QuorumProtocol quorum, RegistryView view,
             Predicate<Class<? extends ProcessHubEvent>> wanted, SynchronizationStrategy synchronization,
             Duration retryDelay, Duration tombstoneRetention) {
-        this.view = view;
         SynchronizationCalls strategy = new SynchronizationCalls(synchronization,
                 new StrategyGuard("synchronization", member.outbox()), retryDelay);
-        this.updates = new RegistryUpdates(member, view, wanted, new MigrationLogger(member), new HashMap<>(),
-                new StoppedStarts(quorum.voting()::isRequired));
-        this.calls = new MapCalls(member, this.updates, quorum);
-        this.freshReads = new FreshReads(member, this.updates);
-        this.retention = new TombstoneRetention(member, view, tombstoneRetention);
-        this.firstSync = new FirstSync(member, view, strategy, retryDelay);
-        this.synchronizer = new Synchronizer(member, this.updates, this.calls, this.retention, strategy, quorum,
-                retryDelay);
-        this.broadcaster = new RegistryBroadcaster(member, view, strategy);
-        this.updateRequests = new UpdateRequests(member, view, this.calls, quorum.status());
+        RegistryUpdates updates = new RegistryUpdates(member, view, wanted, new MigrationLogger(member),
+                new HashMap<>(), new StoppedStarts(quorum.voting()::isRequired));
+        MapCalls calls = new MapCalls(member, updates, quorum);
+        TombstoneRetention retention = new TombstoneRetention(member, view, tombstoneRetention);
+        this(view, updates, calls, new FreshReads(member, updates), retention,
+                new FirstSync(member, view, strategy, retryDelay),
+                new Synchronizer(member, updates, calls, retention, strategy, quorum, retryDelay),
+                new RegistryBroadcaster(member, view, strategy),
+                new UpdateRequests(member, view, calls, quorum.status()));
     }
 
     /**
@@ -86,40 +68,8 @@ public final class Registry {
         this.broadcaster.forward(this.synchronizer.apply(rumours.records()));
     }
 
-    public RegistryView view() {
-        return this.view;
-    }
-
     public StoppedStarts stoppedStarts() {
         return this.updates.stoppedStarts();
-    }
-
-    public MapCalls calls() {
-        return this.calls;
-    }
-
-    public FreshReads freshReads() {
-        return this.freshReads;
-    }
-
-    public UpdateRequests updateRequests() {
-        return this.updateRequests;
-    }
-
-    public TombstoneRetention retention() {
-        return this.retention;
-    }
-
-    public FirstSync firstSync() {
-        return this.firstSync;
-    }
-
-    public Synchronizer synchronizer() {
-        return this.synchronizer;
-    }
-
-    public RegistryBroadcaster broadcaster() {
-        return this.broadcaster;
     }
 
 }

@@ -14,7 +14,6 @@ import io.processhub.MemberId;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.Outbox;
 
 /**
  * Propagates the records that this member has written, as the synchronization strategy
@@ -44,20 +43,11 @@ public final class RegistryBroadcaster {
         List<Member> recipients = this.gossip.recipients(others);
         int rounds = this.strategy.rounds(others.size() + 1);
         if (rounds == 0) {
-            return recordsTo(recipients, rows);
+            return GossipQueue.to(recipients, rows, Message.Records::new);
         }
         scheduleGossip(rows, rounds - 1);
-        List<Effect> sends = GossipQueue.to(recipients, rows);
+        List<Effect> sends = GossipQueue.to(recipients, rows, Message.GossipRecords::new);
         sends.addAll(toHolders(others, recipients, rows));
-        return sends;
-    }
-
-    private static List<Effect> recordsTo(List<Member> recipients, List<ChildRecord> rows) {
-        List<Effect> sends = new ArrayList<>();
-        for (List<ChildRecord> chunk : Outbox.chunks(rows)) {
-            Message message = new Message.Records(chunk);
-            recipients.forEach((member) -> sends.add(new Effect.Send(member.node(), message)));
-        }
         return sends;
     }
 
@@ -77,7 +67,7 @@ public final class RegistryBroadcaster {
         for (Member member : others) {
             List<ChildRecord> own = claimed.get(member.id());
             if (own != null && !notified.contains(member.id())) {
-                sends.addAll(GossipQueue.to(List.of(member), own));
+                sends.addAll(GossipQueue.to(List.of(member), own, Message.GossipRecords::new));
             }
         }
         return sends;

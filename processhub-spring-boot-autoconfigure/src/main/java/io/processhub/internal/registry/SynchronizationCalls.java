@@ -19,14 +19,12 @@ public record SynchronizationCalls(SynchronizationStrategy strategy, StrategyGua
 
     /** Return the members that receive changes, or all members if the strategy fails. */
     public List<Member> recipients(List<Member> others, long seed) {
-        List<Member> recipients = this.guard.invoke(() -> List.copyOf(this.strategy.recipients(others, seed)));
-        return (recipients == null) ? others : recipients;
+        return this.guard.invoke(() -> List.copyOf(this.strategy.recipients(others, seed)), others);
     }
 
     /** Return the number of gossip rounds for a change, or 0 if the strategy fails. */
     int rounds(int members) {
-        Integer rounds = this.guard.invoke(() -> this.strategy.rounds(members));
-        return (rounds == null) ? 0 : Math.max(0, rounds);
+        return Math.max(0, this.guard.invoke(() -> this.strategy.rounds(members), 0));
     }
 
     /**
@@ -49,8 +47,7 @@ public record SynchronizationCalls(SynchronizationStrategy strategy, StrategyGua
      * if the strategy fails.
      */
     boolean sendsInitialCopy() {
-        Boolean fills = this.guard.invoke(this.strategy::fillsNewcomers);
-        return fills == null || fills;
+        return this.guard.invoke(this.strategy::fillsNewcomers, true);
     }
 
 }

@@ -117,8 +117,7 @@ public final class Synchronizer {
      * run the hub also store records, so the oldest member scans their parts.
      */
     private Set<String> nodesWithoutMember() {
-        boolean oldest = this.member.isOldest();
-        return oldest ? this.member.membership().memberless(this.member.now()) : Set.of();
+        return this.member.isOldest() ? this.member.membership().memberless(this.member.now()) : Set.of();
     }
 
     private Message digest(boolean answer) {
