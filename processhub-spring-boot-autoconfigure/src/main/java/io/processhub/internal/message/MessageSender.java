@@ -26,31 +26,13 @@ import io.processhub.runtime.NotStoredException;
  * Adds messages to the current call or transaction, within the backlog limit.
  * Thread-safe.
  */
-public final class MessageSender {
+public record MessageSender(String hubId, MessageDelivery delivery, StateSettings settings, ValueJson json,
+        ChildObserver observer) {
 
     /**
      * Outside a child, each thread is a sender, so that its messages keep their order.
      */
     private static final String THREAD_PREFIX = "@caller/" + UUID.randomUUID() + "/";
-
-    private final String hubId;
-
-    private final MessageDelivery delivery;
-
-    private final StateSettings settings;
-
-    private final ValueJson json;
-
-    private final ChildObserver observer;
-
-    public MessageSender(String hubId, MessageDelivery delivery, StateSettings settings, ValueJson json,
-            ChildObserver observer) {
-        this.hubId = hubId;
-        this.delivery = delivery;
-        this.settings = settings;
-        this.json = json;
-        this.observer = observer;
-    }
 
     /** Send a message, and return its ID. */
     public String send(HubMessage message, BiFunction<HubMessage.Target<?>, String, ChildKey> receivers) {

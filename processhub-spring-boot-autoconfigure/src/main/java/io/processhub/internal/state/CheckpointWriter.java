@@ -72,8 +72,6 @@ public final class CheckpointWriter {
 
     private boolean closed;
 
-    private long leftAt;
-
     /** The sequence number of the most recently queued state. */
     private long sequence;
 
@@ -623,15 +621,6 @@ public final class CheckpointWriter {
     /** Return whether all checkpoints are stored and no write is in flight. */
     synchronized boolean isClean() {
         return this.newest == null && !this.writing && this.failures == 0;
-    }
-
-    /** Record the {@link Time#nanos()} at which the incarnation ended. */
-    synchronized void left(long nanos) {
-        this.leftAt = nanos;
-    }
-
-    synchronized long leftAt() {
-        return this.leftAt;
     }
 
 }

@@ -50,7 +50,7 @@ public final class Checkpoints {
 
     private final Semaphore permits = new Semaphore(MAX_CONCURRENT_WRITES, true);
 
-    private final Map<ChildKey, CheckpointWriter> retained = new ConcurrentHashMap<>();
+    private final Map<ChildKey, Retained> retained = new ConcurrentHashMap<>();
 
     private final LongAdder taken = new LongAdder();
 
@@ -72,6 +72,9 @@ public final class Checkpoints {
 
     private volatile Consumer<ChildKey> writeListener = (_) -> {
     };
+
+    private record Retained(CheckpointWriter writer, long until) {
+    }
 
     public Checkpoints(StateSettings settings) {
         this(settings, (_) -> {
@@ -120,8 +123,9 @@ public final class Checkpoints {
      * writer still holds any checkpoint that was left unwritten.
      */
     public CheckpointWriter lane(StateClaim claim, StateStore store) {
-        CheckpointWriter earlier = this.retained.remove(claim.key());
-        return (earlier != null && earlier.claim().equals(claim)) ? earlier : new CheckpointWriter(claim, store, this);
+        Retained earlier = this.retained.remove(claim.key());
+        return (earlier != null && earlier.writer().claim().equals(claim)) ? earlier.writer()
+                : new CheckpointWriter(claim, store, this);
     }
 
     /**
@@ -129,11 +133,9 @@ public final class Checkpoints {
      * writer is reused if the child restarts under the same claim.
      */
     public void retain(CheckpointWriter lane) {
-        long now = Time.nanos();
-        this.retained.values().removeIf((other) -> now - other.leftAt() > RETENTION.toNanos());
+        this.retained.values().removeIf((other) -> Time.hasPassed(other.until()));
         if (!lane.isClean()) {
-            lane.left(now);
-            this.retained.put(lane.claim().key(), lane);
+            this.retained.put(lane.claim().key(), new Retained(lane, Time.after(RETENTION)));
         }
     }
 
