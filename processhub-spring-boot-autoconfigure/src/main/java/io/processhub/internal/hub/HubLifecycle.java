@@ -5,7 +5,6 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -64,8 +63,6 @@ public final class HubLifecycle implements SmartLifecycle, DisposableBean, Appli
     private final Duration shutdownTimeout;
 
     private final Supplier<String> summary;
-
-    private final ReentrantLock switching = new ReentrantLock();
 
     /** Released when the application is ready, or stops before it is ready. */
     private final CountDownLatch ready = new CountDownLatch(1);
@@ -183,17 +180,11 @@ public final class HubLifecycle implements SmartLifecycle, DisposableBean, Appli
         return this.sources;
     }
 
-    private void takeChildren() {
-        this.switching.lock();
-        try {
-            this.ready.countDown();
-            if (this.running) {
-                this.hub.run().participation().takeChildren();
-                startChildren();
-            }
-        }
-        finally {
-            this.switching.unlock();
+    private synchronized void takeChildren() {
+        this.ready.countDown();
+        if (this.running) {
+            this.hub.run().participation().takeChildren();
+            startChildren();
         }
     }
 
@@ -213,15 +204,9 @@ public final class HubLifecycle implements SmartLifecycle, DisposableBean, Appli
      * {@link LocalHub#start()}
      */
     @Override
-    public void start() {
-        this.switching.lock();
-        try {
-            if (!this.running) {
-                startHub();
-            }
-        }
-        finally {
-            this.switching.unlock();
+    public synchronized void start() {
+        if (!this.running) {
+            startHub();
         }
     }
 
@@ -260,15 +245,11 @@ public final class HubLifecycle implements SmartLifecycle, DisposableBean, Appli
     void handOver() {
         this.paused = true;
         this.ready.countDown();
-        this.switching.lock();
-        try {
+        synchronized (this) {
             if (this.running) {
                 this.sources.end();
                 runShutdownStep(this.hub.run().participation()::handOver);
             }
-        }
-        finally {
-            this.switching.unlock();
         }
     }
 
@@ -302,17 +283,11 @@ public final class HubLifecycle implements SmartLifecycle, DisposableBean, Appli
 
     /** Stop the hub, and return once its children are handed over or stopped. */
     @Override
-    public void stop() {
-        this.switching.lock();
-        try {
-            if (this.running) {
-                this.running = false;
-                this.sources.end();
-                runShutdownStep(this.hub::stop);
-            }
-        }
-        finally {
-            this.switching.unlock();
+    public synchronized void stop() {
+        if (this.running) {
+            this.running = false;
+            this.sources.end();
+            runShutdownStep(this.hub::stop);
         }
     }
 

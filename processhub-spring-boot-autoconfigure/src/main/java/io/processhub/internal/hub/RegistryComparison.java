@@ -155,12 +155,7 @@ final class RegistryComparison {
     }
 
     private List<ChildRecord> apply(List<RegistryCommand> commands) {
-        List<ChildRecord> rows = new ArrayList<>();
-        this.map.apply(commands)
-            .toCompletableFuture()
-            .join()
-            .forEach((row) -> Optional.ofNullable(row).ifPresent(rows::add));
-        return rows;
+        return this.map.apply(commands).toCompletableFuture().join().stream().flatMap(Stream::ofNullable).toList();
     }
 
 }

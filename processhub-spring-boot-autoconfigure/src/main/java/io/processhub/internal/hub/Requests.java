@@ -193,21 +193,19 @@ final class Requests {
 
     private List<ChildSpec> encode(List<ChildSpec> specs, List<ChildError> errors) {
         List<ChildSpec> encoded = new ArrayList<>(specs.size());
-        specs.forEach((spec) -> encode(spec, encoded, errors));
+        for (ChildSpec spec : specs) {
+            try {
+                encoded.add(DurableRecords.marked(ReservedMetadata.removeFrom(spec).args(this.types.encode(spec)),
+                        this.types.isDurable(spec.type())));
+            }
+            catch (ChildTypes.UnknownTypeException ex) {
+                errors.add(new ChildError.UnknownType(spec.key(), spec.type(), this.types.names()));
+            }
+            catch (ChildTypes.InvalidArgsException ex) {
+                errors.add(new ChildError.InvalidArgs(spec.key(), String.valueOf(ex.getMessage())));
+            }
+        }
         return encoded;
-    }
-
-    private void encode(ChildSpec spec, List<ChildSpec> encoded, List<ChildError> errors) {
-        try {
-            encoded.add(DurableRecords.marked(ReservedMetadata.removeFrom(spec).args(this.types.encode(spec)),
-                    this.types.isDurable(spec.type())));
-        }
-        catch (ChildTypes.UnknownTypeException ex) {
-            errors.add(new ChildError.UnknownType(spec.key(), spec.type(), this.types.names()));
-        }
-        catch (ChildTypes.InvalidArgsException ex) {
-            errors.add(new ChildError.InvalidArgs(spec.key(), String.valueOf(ex.getMessage())));
-        }
     }
 
     /**
