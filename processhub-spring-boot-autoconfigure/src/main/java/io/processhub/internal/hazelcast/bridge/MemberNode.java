@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -26,8 +25,8 @@ import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.cluster.impl.MemberImpl;
+import com.hazelcast.config.AdvancedNetworkConfig;
 import com.hazelcast.config.Config;
-import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.MemberLeftException;
@@ -50,7 +49,6 @@ import com.hazelcast.internal.partition.membergroup.DefaultMemberGroup;
 import com.hazelcast.internal.partition.membergroup.MemberGroupFactory;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerConnectionManager;
-import com.hazelcast.internal.util.ConcurrencyUtil;
 import com.hazelcast.logging.LogListener;
 import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.partitiongroup.MemberGroup;
@@ -94,7 +92,8 @@ public final class MemberNode {
 
     /** Return the join settings of the network configuration that is in effect. */
     public JoinConfig joinConfig() {
-        return ConfigAccessor.getActiveMemberNetworkConfig(config()).getJoin();
+        AdvancedNetworkConfig advanced = config().getAdvancedNetworkConfig();
+        return advanced.isEnabled() ? advanced.getJoin() : config().getNetworkConfig().getJoin();
     }
 
     /** Return this member's ID, which changes when it merges into another cluster. */
@@ -292,9 +291,12 @@ public final class MemberNode {
     }
 
     /**
-     * Send messages to a member. The callback runs on the thread that completes the call.
+     * Send messages to a member. The result completes on the thread that completes the
+     * call.
      */
-    public void send(Delivery delivery, Member target, BiConsumer<Object, @Nullable Throwable> callback) {
+    public CompletableFuture<Object> send(Delivery delivery, Member target) {
+        // Hazelcast's own future would run its callbacks on another thread.
+        CompletableFuture<Object> response = new CompletableFuture<>();
         this.node.getNodeEngine()
             .getOperationService()
             .createInvocationBuilder(ClusterServiceImpl.SERVICE_NAME, delivery.setCallerUuid(id()), target.getAddress())
@@ -302,7 +304,15 @@ public final class MemberNode {
             // may make only asynchronous calls.
             .setAsync()
             .invoke()
-            .whenCompleteAsync(callback, ConcurrencyUtil.CALLER_RUNS);
+            .whenCompleteAsync((result, failure) -> {
+                if (failure != null) {
+                    response.completeExceptionally(failure);
+                }
+                else {
+                    response.complete(result);
+                }
+            }, Runnable::run);
+        return response;
     }
 
     /** Send a {@linkplain Delivery#oneWay one-way} delivery to a member. */
