@@ -63,6 +63,7 @@ import io.processhub.internal.store.jdbc.CustomStores;
 import io.processhub.internal.store.jdbc.JdbcPresenceTable;
 import io.processhub.internal.store.jdbc.PrimaryServer;
 import io.processhub.internal.store.jdbc.SqlExecutor;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
@@ -275,15 +276,14 @@ public final class HubBeans {
     }
 
     private Clock clock() {
-        return this.application.clock().getIfUnique(Clock::systemUTC);
+        return this.application.clock().getIfUnique(() -> Time.WALL);
     }
 
     HubSettings settings() {
         if (this.view == null) {
             HubPropertyNameValidator.requireKnown(environment());
         }
-        PropertyValidation.under("processhub.cluster", this.properties.cluster()::exampleMember);
-        PropertyValidation.check("processhub.cluster", this.properties.cluster()::validateJoinWait);
+        PropertyValidation.under("processhub.cluster", this.properties.cluster()::validated);
         return new StrategyResolver(this.properties, this.factory).settings();
     }
 
@@ -453,7 +453,7 @@ public final class HubBeans {
                 node.cluster().address(), ClusterSecret.plainName(config),
                 (ClusterSecret.isIn(config) ? " with a secret" : "")
                         + (this.factory.getBean(MemberTls.class).isEnabled() ? " (mutual TLS)" : ""),
-                hub.members().stream().map(Member::name).toList(), this.properties.strategies(),
+                hub.members().stream().map(Member::name).toList(), this.properties.strategiesByKind().values(),
                 ExpectedFailover.needsQuorum(settings.partitionTolerance())
                         ? "Children run only while this member has quorum" : "No quorum is needed",
                 ExpectedFailover.of(effectiveSettings(), node.heartbeat()).text());

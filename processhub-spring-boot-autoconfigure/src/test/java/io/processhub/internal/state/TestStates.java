@@ -41,7 +41,7 @@ public final class TestStates {
         ExecutionState owner = new ExecutionState(lease, Thread.currentThread(), () -> {
         });
         StateLoader loader = new StateLoader(claim,
-                new StateLoader.Request("counter", false, false, false, 0, false, false), checkpoints, owner, (_) -> {
+                new StateLoader.Request("counter", false, false, false, 0, false), checkpoints, owner, (_) -> {
                 });
         HandoverBinding binding = new HandoverBinding(
                 new StateBinding.Child("hub", claim.key(), "counter", checkpoints, new RepeatedFailures(), () -> {
