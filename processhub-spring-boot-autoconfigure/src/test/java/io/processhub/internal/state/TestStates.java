@@ -40,8 +40,8 @@ public final class TestStates {
             LeaseDeadline lease) throws InterruptedException {
         ExecutionState owner = new ExecutionState(lease, Thread.currentThread(), () -> {
         });
-        StateLoader loader = new StateLoader(claim,
-                new StateLoader.Request("counter", false, false, false, 0, false), checkpoints, owner, (_) -> {
+        StateLoader loader = new StateLoader(claim, new StateLoader.Request("counter", false, false, false, 0, false),
+                checkpoints, owner, (_) -> {
                 });
         HandoverBinding binding = new HandoverBinding(
                 new StateBinding.Child("hub", claim.key(), "counter", checkpoints, new RepeatedFailures(), () -> {
