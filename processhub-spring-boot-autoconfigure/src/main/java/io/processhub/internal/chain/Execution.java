@@ -3,6 +3,7 @@ package io.processhub.internal.chain;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.runtime.BackgroundScope;
@@ -103,7 +104,7 @@ public class Execution implements AutoCloseable {
     }
 
     final BackgroundScope openBackground() {
-        this.background = BackgroundScope.open(owner().type(), this::isDeferrable);
+        this.background = BackgroundScope.open(owner().type(), deferrable());
         return this.background;
     }
 
@@ -113,10 +114,10 @@ public class Execution implements AutoCloseable {
     }
 
     /**
-     * Return whether the code has not begun, and is repeated if it gets no connection.
+     * Return a test of whether the code has not begun, and is repeated if it gets no connection. The test can outlive this object, and should not retain it.
      */
-    protected boolean isDeferrable() {
-        return false;
+    protected BooleanSupplier deferrable() {
+ return () -> false;
     }
 
 }

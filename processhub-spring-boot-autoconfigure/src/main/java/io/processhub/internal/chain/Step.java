@@ -13,8 +13,7 @@ import io.processhub.internal.runtime.ThreadContext;
 public enum Step {
 
     /**
-     * Makes a move wait for the code. The mailbox registers the work before it starts the
-     * thread, because a move can hold the work back.
+     * Makes a move wait for the code. The mailbox begins and ends the work around the whole thread, because a move can hold the work back.
      */
     RUNNING_WORK((execution) -> execution.queued().trackWork()),
 

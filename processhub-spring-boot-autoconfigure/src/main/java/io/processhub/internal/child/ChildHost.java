@@ -29,14 +29,14 @@ import io.processhub.internal.type.ChildTypes;
  * @param monitor monitors calls and callbacks
  */
 public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers timers, ExecutionMonitor monitor,
-        LocalMember member, Outputs outputs, Supervisor supervisor) {
+        HubContext member, Outputs outputs, Supervisor supervisor) {
 
     /** Create the host of children that run without a hub. */
     public static ChildHost standalone(ChildTypes types, Checkpoints checkpoints, LeaseDeadline lease,
             RedundancyStrategy redundancy, Consumer<List<IncomingCall>> returnedCalls) {
         ExecutionMonitor monitor = new ExecutionMonitor(ExecutionSettings.DEFAULT);
         return new ChildHost(types, checkpoints, new ChildTimers(checkpoints.entities()), monitor,
-                new LocalMember("test", redundancy, ChildObserver.NONE, new ShutdownFlag()),
+                new HubContext("test", redundancy, ChildObserver.NONE, new ShutdownFlag()),
                 new Outputs(returnedCalls, (_, _) -> {
                 }, ChildHost::ignore, ChildHost::ignore), new Supervisor(ChildHost::ignore, lease, Deletions.NONE,
                         new MemberWork(monitor, Duration.ofMinutes(10))::track));
@@ -70,7 +70,7 @@ public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers t
      * roles
      * @param observer observes starts, stops and calls
      */
-    public record LocalMember(String hubId, RedundancyStrategy redundancy, ChildObserver observer,
+    public record HubContext(String hubId, RedundancyStrategy redundancy, ChildObserver observer,
             ShutdownFlag shutdownFlag) {
     }
 

@@ -465,6 +465,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
      * which otherwise would never restart the child.
      */
     private void runMainThread(ChildTypes.@Nullable Instance detached) {
+        // These steps end with the thread, so there is nothing to close.
         enter(Kind.RUN, "run");
         ExitReason reason = new ExitReason.Failed("the child ended for an unknown reason");
         try {

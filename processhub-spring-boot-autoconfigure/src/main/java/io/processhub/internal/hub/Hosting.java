@@ -93,7 +93,7 @@ final class Hosting implements IncomingCalls.Mailboxes {
                 this.checkpoints.memory());
         this.checkpoints.onWritten(timers::written);
         return new ChildHost(this.setup.types(), this.checkpoints, timers, monitor,
-                new ChildHost.LocalMember(this.setup.hubId(), this.member.view().ownership().redundancy(),
+                new ChildHost.HubContext(this.setup.hubId(), this.member.view().ownership().redundancy(),
                         this.setup.observer(), new ShutdownFlag()),
                 new ChildHost.Outputs(this.incoming::returnCalls, this.calls::merge, this.setup.listener(),
                         this.delivery::deliver),

@@ -91,7 +91,12 @@ final class CallExecution extends MailboxExecution {
             this.failure = ex;
         }
         if (this.failure != null) {
-            fail(outcome, this.failure);
+try {
+fail(outcome, this.failure);
+}
+finally {
+Thread.interrupted();
+}
             return;
         }
         Thread.interrupted();
@@ -136,7 +141,6 @@ final class CallExecution extends MailboxExecution {
             }
         }
         this.call.reply(result);
-        Thread.interrupted();
     }
 
     private CallResult resultOf(CallOutcome outcome, Throwable thrown) {

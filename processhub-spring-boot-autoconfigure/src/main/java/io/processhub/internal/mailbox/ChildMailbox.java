@@ -300,6 +300,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
                 }
             }
             finally {
+                Optional.ofNullable(piece).ifPresent(RunningWork.Piece::end);
                 ended(Thread.currentThread(), reserved);
             }
         });

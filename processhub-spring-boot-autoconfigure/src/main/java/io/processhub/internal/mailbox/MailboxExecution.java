@@ -2,6 +2,7 @@ package io.processhub.internal.mailbox;
 
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.chain.CodeOwner;
 import io.processhub.internal.chain.Execution;
@@ -56,12 +57,17 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
             }
         }
         catch (Throwable ex) {
+            abort(ex);
+        }
+    }
+
+    private void abort(Throwable ex) {
+        this.failure = ex;
             log.error("Failed to complete a call to child {}; continuing with the next call.", this.work.key(), ex);
             if (this.work instanceof MessageAttempt attempt) {
                 attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
             }
             Optional.ofNullable(UnitOfWork.current()).ifPresent(UnitOfWork::end);
-        }
     }
 
     /** Invoke the application's code. */
@@ -69,7 +75,6 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
 
     @Override
     public final void trackWork() {
-        onExit(this.piece::end);
         this.piece.runsOn(Thread.currentThread());
     }
 
@@ -96,7 +101,14 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
     /** Record that the unit has begun, and how {@link Step#COMMIT} ends it. */
     final void began(UnitOfWork begun, Runnable commit) {
         this.unit = begun;
-        onExit(commit);
+        onExit(() -> {
+try {
+commit.run();
+}
+catch (Throwable ex) {
+abort(ex);
+}
+});
     }
 
     final UnitOfWork unit() {
@@ -104,8 +116,8 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
     }
 
     @Override
-    protected final boolean isDeferrable() {
-        return unit().attempts().wasSkipped();
+    protected final BooleanSupplier deferrable() {
+        return unit().attempts()::wasSkipped;
     }
 
 }

@@ -5,7 +5,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the hub attaches to the current thread. No thread inherits it. A part
+ * What the hub attaches to a thread that runs application code. No thread inherits it. A part
  * that belongs to a higher package is declared here as an interface, which that package
  * implements once.
  * <p>

@@ -69,9 +69,13 @@ final class RunAttempt extends Execution {
         }
     }
 
-    /** Called for each request of a connection. */
     @Override
-    protected boolean isDeferrable() {
+    protected BooleanSupplier deferrable() {
+        return this::isBeforeMethod;
+    }
+
+    /** Called for each request of a connection. */
+    private boolean isBeforeMethod() {
         Method method = this.schedule.method();
         this.beforeMethod = this.connections++ == 0
                 && Stream.<AnnotatedElement>of(method, method.getDeclaringClass())

@@ -16,6 +16,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.state.Changes;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.store.MessageChange;
