@@ -10,11 +10,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Checks that the types mentioned in {@code docs/contributing/design.md} exist. */
+/** Checks that the types mentioned in the pages about the design exist. */
 class DesignDocumentTest {
 
     /** Matches a type name in backticks, optionally followed by a method call. */
@@ -22,15 +23,16 @@ class DesignDocumentTest {
 
     private static final Pattern DECLARED = Pattern.compile("\\b(?:class|record|interface|enum) ([A-Z]\\w+)");
 
-    @Test
-    void everyTypeMentionedInDesignDocumentExists() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = { "design", "protocols" })
+    void everyTypeMentionedInDesignDocumentExists(String page) throws IOException {
         Set<String> declared = new TreeSet<>();
         try (Stream<Path> files = Files.walk(Path.of("src"))) {
             for (Path file : files.filter((path) -> path.toString().endsWith(".java")).toList()) {
                 names(DECLARED, file).forEach(declared::add);
             }
         }
-        assertThat(names(NAMED, Path.of("../docs/contributing/design.md"))).isNotEmpty().isSubsetOf(declared);
+        assertThat(names(NAMED, Path.of("../docs/contributing/" + page + ".md"))).isNotEmpty().isSubsetOf(declared);
     }
 
     private static List<String> names(Pattern pattern, Path file) throws IOException {

@@ -114,10 +114,11 @@ public class Execution implements AutoCloseable {
     }
 
     /**
-     * Return a test of whether the code has not begun, and is repeated if it gets no connection. The test can outlive this object, and should not retain it.
+     * Return a test of whether the code has not begun, and is repeated if it gets no
+     * connection. The test can outlive this object, and should not retain it.
      */
     protected BooleanSupplier deferrable() {
- return () -> false;
+        return () -> false;
     }
 
 }

@@ -4,9 +4,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The table of the kinds of application code, and of the steps that each selects. The steps always run in the order of {@link Step}.
+ * The table of the kinds of application code, and of the steps that each selects. The
+ * steps always run in the order of {@link Step}.
  * <p>
- * A move's {@code readyToMove} and {@code exportState} instead run on a helper thread with a timeout. {@code importState} during a promotion, and the destruction of an unused prewarmed bean, have no protection.
+ * A move's {@code readyToMove} and {@code exportState} instead run on a helper thread
+ * with a timeout. {@code importState} during a promotion, and the destruction of an
+ * unused prewarmed bean, have no protection.
  */
 public enum Kind {
 

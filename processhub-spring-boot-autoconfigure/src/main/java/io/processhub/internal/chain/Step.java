@@ -13,7 +13,8 @@ import io.processhub.internal.runtime.ThreadContext;
 public enum Step {
 
     /**
-     * Makes a move wait for the code. The mailbox begins and ends the work around the whole thread, because a move can hold the work back.
+     * Makes a move wait for the code. The mailbox begins and ends the work around the
+     * whole thread, because a move can hold the work back.
      */
     RUNNING_WORK((execution) -> execution.queued().trackWork()),
 

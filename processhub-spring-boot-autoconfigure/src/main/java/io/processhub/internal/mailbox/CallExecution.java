@@ -91,12 +91,12 @@ final class CallExecution extends MailboxExecution {
             this.failure = ex;
         }
         if (this.failure != null) {
-try {
-fail(outcome, this.failure);
-}
-finally {
-Thread.interrupted();
-}
+            try {
+                fail(outcome, this.failure);
+            }
+            finally {
+                Thread.interrupted();
+            }
             return;
         }
         Thread.interrupted();

@@ -63,11 +63,11 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
 
     private void abort(Throwable ex) {
         this.failure = ex;
-            log.error("Failed to complete a call to child {}; continuing with the next call.", this.work.key(), ex);
-            if (this.work instanceof MessageAttempt attempt) {
-                attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
-            }
-            Optional.ofNullable(UnitOfWork.current()).ifPresent(UnitOfWork::end);
+        log.error("Failed to complete a call to child {}; continuing with the next call.", this.work.key(), ex);
+        if (this.work instanceof MessageAttempt attempt) {
+            attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
+        }
+        Optional.ofNullable(UnitOfWork.current()).ifPresent(UnitOfWork::end);
     }
 
     /** Invoke the application's code. */
@@ -102,13 +102,13 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
     final void began(UnitOfWork begun, Runnable commit) {
         this.unit = begun;
         onExit(() -> {
-try {
-commit.run();
-}
-catch (Throwable ex) {
-abort(ex);
-}
-});
+            try {
+                commit.run();
+            }
+            catch (Throwable ex) {
+                abort(ex);
+            }
+        });
     }
 
     final UnitOfWork unit() {

@@ -5,9 +5,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the hub attaches to a thread that runs application code. No thread inherits it. A part
- * that belongs to a higher package is declared here as an interface, which that package
- * implements once.
+ * What the hub attaches to a thread that runs application code. No thread inherits it. A
+ * part that belongs to a higher package is declared here as an interface, which that
+ * package implements once.
  * <p>
  * A thread whose parts are all absent holds no context, so the application's pooled
  * threads do not retain the library's class loader.
