@@ -8,7 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.util.DigestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,6 +37,13 @@ class SchemaScriptTest {
         verify("flyway/" + vendor + "/afterMigrate__processhub.sql",
                 "-- A Flyway callback leaves no entry in the history, so a release without this location still starts.\n"
                         + serialized(vendor, expected.toString()));
+    }
+
+    /** Flyway and Liquibase compare the checksums of the scripts that they have run. */
+    @ParameterizedTest
+    @CsvFileSource(resources = "/released/script-checksums.csv")
+    void aReleasedScriptKeepsItsPathAndBytes(String name, String md5) throws IOException {
+        assertThat(DigestUtils.md5DigestAsHex(new ClassPathResource(name).getContentAsByteArray())).isEqualTo(md5);
     }
 
     private static String serialized(String vendor, String script) {
