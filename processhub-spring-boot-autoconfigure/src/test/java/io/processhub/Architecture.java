@@ -119,7 +119,11 @@ final class Architecture {
                 List.of("", "protocol", "runtime", "hazelcast.wire", "hazelcast.bridge", "hazelcast.recovery"));
         table.put("hazelcast", List.of("", "runtime", "store", "hazelcast.wire", "hazelcast.tls", "hazelcast.bridge",
                 "hazelcast.map", "hazelcast.delivery", "hazelcast.recovery"));
-        table.put("store.jdbc", List.of("", "protocol", "runtime", "store"));
+        table.put("store.jdbc.dialect", List.of("", "runtime", "store"));
+        table.put("store.jdbc.session", List.of("protocol", "runtime", "store.jdbc.dialect"));
+        table.put("store.jdbc.reserve", List.of("runtime"));
+        table.put("store.jdbc",
+                List.of("", "protocol", "runtime", "store", "store.jdbc.dialect", "store.jdbc.session"));
         table.put("cloud", List.of("", "runtime", "hub"));
         table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "monitor", "chain", "hub"));
         table.put("metrics", List.of("", "restart", "runtime", "store", "type", "state", "monitor", "mailbox", "entity",

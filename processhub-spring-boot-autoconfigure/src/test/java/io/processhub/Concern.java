@@ -2,6 +2,7 @@ package io.processhub;
 
 import java.sql.Driver;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.lang.ArchRule;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.store.jdbc.dialect.Dialect;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
@@ -53,9 +55,15 @@ enum Concern {
             // These pass one extra argument through a method of Spring.
             "SpringChildTypes", "ChildListenerMethod"),
 
-    // The owners of connections.
     CONNECTION((target) -> is(target, "getConnection|connect", DataSource.class, DriverManager.class, Driver.class),
-            "internal.", "durability.");
+            "jdbc.session.",
+            // It needs two connections of the application's pool at once, during startup.
+            "PoolerCheck"),
+
+    DIALECT((target) -> is(target, "product|vendor", Dialect.class) || is(target, "getErrorCode", SQLException.class)
+            || target.getOwner().getSimpleName().matches("(H2|Postgres|MySql|MariaDb).*"), "jdbc.dialect.",
+            // Its failure message names the folder of the vendor's scripts.
+            "ClusterSchema");
 
     private final Predicate<AccessTarget> use;
 

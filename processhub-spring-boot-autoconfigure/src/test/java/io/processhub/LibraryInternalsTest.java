@@ -28,7 +28,7 @@ class LibraryInternalsTest {
             textBlock = """
                     autoconfigure.ClusterReadiness         | org.springframework.boot.SpringApplication | springApplicationArguments
                     hub.HubLifecycle                       | org.springframework.boot.SpringApplication | springApplicationArguments
-                    autoconfigure.UnpooledHikariDataSource | com.zaxxer.hikari.pool.PoolBase            | com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride
+                    store.jdbc.session.UnpooledHikariDataSource | com.zaxxer.hikari.pool.PoolBase            | com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride
                     hazelcast.tls.TlsContext               | sun.security.validator.ValidatorException  | No trusted certificate
                     """)
     void libraryContainsTheText(String user, String library, String text) throws IOException {

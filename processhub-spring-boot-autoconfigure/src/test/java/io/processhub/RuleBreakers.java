@@ -237,7 +237,8 @@ final class RuleBreakers {
     static final class OwnsNothing {
 
         List<Object> all() throws SQLException {
-            return List.of(System.nanoTime(), new Timer(), new ThreadLocal<>(), DriverManager.getConnection(""));
+            return List.of(System.nanoTime(), new Timer(), new ThreadLocal<>(), DriverManager.getConnection(""),
+                    new SQLException().getErrorCode());
         }
 
     }

@@ -4,18 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import javax.sql.DataSource;
 
-import io.processhub.internal.store.jdbc.Dialect;
-import io.processhub.internal.store.jdbc.H2ExclusiveScript;
 import io.processhub.internal.store.jdbc.SchemaCheck;
+import io.processhub.internal.store.jdbc.dialect.Dialect;
+import io.processhub.internal.store.jdbc.dialect.Dialects;
+import io.processhub.internal.store.jdbc.dialect.SqlFailure;
 
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.dao.DataAccessException;
@@ -41,20 +39,8 @@ public record DurableTables(String prefix) {
     /** The default table prefix. */
     public static final String PREFIX = "PROCESSHUB_";
 
-    /** The SQL states with which PostgreSQL and H2 report a missing privilege. */
-    private static final Set<String> FORBIDDEN = Set.of("42501", "90096");
-
-    /**
-     * The error code for a missing privilege in MySQL and MariaDB, whose SQL state is the
-     * same as for a syntax error.
-     */
-    private static final int DENIED = 1142;
-
     /** Enough for a collision on each statement of the longest script. */
     private static final int MAX_ATTEMPTS = 10;
-
-    private static final String RESTORE_LOCK_TIMEOUT = "set session lock_wait_timeout = cast(coalesce(@processhub_lock_wait,"
-            + " @@session.lock_wait_timeout) as unsigned), @processhub_lock_wait = null";
 
     private static final Pattern NAME = Pattern.compile("([A-Za-z_][A-Za-z0-9_]*\\.)?[A-Za-z_][A-Za-z0-9_]*");
 
@@ -98,8 +84,7 @@ public record DurableTables(String prefix) {
      */
     public static boolean isEmbedded(DataSource database) {
         try {
-            String url = JdbcUtils.extractDatabaseMetaData(database, (about) -> about.getURL());
-            return url != null && url.startsWith("jdbc:h2:mem:");
+            return Dialects.isInMemory(JdbcUtils.extractDatabaseMetaData(database, (about) -> about.getURL()));
         }
         catch (MetaDataAccessException ex) {
             return false;
@@ -114,7 +99,7 @@ public record DurableTables(String prefix) {
      * @throws RuntimeException if the database is unreachable or rejects the statements
      */
     public void create(DataSource database) {
-        create(database, Dialect.of(database).script(), List.of(children(), states()));
+        create(database, "schema", List.of(children(), states()));
     }
 
     /**
@@ -125,7 +110,7 @@ public record DurableTables(String prefix) {
      * @throws RuntimeException if the database is unreachable or rejects the statements
      */
     public void createForArbiter(DataSource database) {
-        create(database, Dialect.of(database).arbiterScript(), List.of(arbiterTable()));
+        create(database, "arbiter", List.of(arbiterTable()));
     }
 
     /**
@@ -136,7 +121,7 @@ public record DurableTables(String prefix) {
      * @throws RuntimeException if the database is unreachable or rejects the script
      */
     public void createForEntities(DataSource database) {
-        create(database, Dialect.of(database).entityScript(), List.of(entityTable()));
+        create(database, "entity", List.of(entityTable()));
     }
 
     /**
@@ -148,13 +133,14 @@ public record DurableTables(String prefix) {
      */
     public void createForTransactions(DataSource database) {
         createForEntities(database);
-        Dialect dialect = Dialect.of(database);
+        Dialect dialect = SchemaCheck.dialectOf(database);
         String lastColumn = "(select written_at from " + entityTable() + ") migrated";
-        if (dialect == Dialect.H2 && isMissingFrom(database, List.of(lastColumn))) {
-            DatabasePopulatorUtils.execute(new H2ExclusiveScript(populator(dialect.transactionScript())), database);
+        DatabasePopulator exclusive = dialect.exclusively(populator(dialect, "transaction"));
+        if (exclusive != null && isMissingFrom(database, List.of(lastColumn))) {
+            DatabasePopulatorUtils.execute(exclusive, database);
         }
         else {
-            create(database, dialect.transactionScript(), List.of(lastColumn, this.prefix + "MESSAGE"));
+            create(database, "transaction", List.of(lastColumn, this.prefix + "MESSAGE"));
         }
     }
 
@@ -175,53 +161,44 @@ public record DurableTables(String prefix) {
         return this.prefix + "ENTITY";
     }
 
-    private void create(DataSource database, String name, List<String> tables) {
-        // The user may lack the privileges for DDL, and H2 locks tables in any case.
+    private void create(DataSource database, String part, List<String> tables) {
+        Dialect dialect = SchemaCheck.dialectOf(database);
+        // The user may lack the privileges for DDL, which may also lock existing tables.
         if (!isMissingFrom(database, tables)
                 && (!tables.contains(entityTable()) || SchemaCheck.hasAlarmIndex(database, entityTable()))) {
             return;
         }
         for (int attempt = 1;; attempt++) {
             try {
-                DatabasePopulatorUtils.execute(populator(name), database);
+                DatabasePopulatorUtils.execute(populator(dialect, part), database);
                 return;
             }
             catch (ScriptException ex) {
-                // In PostgreSQL, "if not exists" fails if another member creates the same
+                // Even "if not exists" can fail if another member creates the same
                 // object concurrently.
                 if (!isMissingFrom(database, tables)) {
                     return;
                 }
                 // Each further wait for a lock would delay the running members.
-                if (attempt == MAX_ATTEMPTS || isLockTimeout(ex)) {
+                if (attempt == MAX_ATTEMPTS || SqlFailure.LOCK_TIMEOUT.isCauseOf(ex)) {
                     throw ex;
                 }
             }
         }
     }
 
-    private DatabasePopulator populator(String name) {
+    private DatabasePopulator populator(Dialect dialect, String part) {
         DatabasePopulator script = new ResourceDatabasePopulator(
-                new ByteArrayResource(script(name).getBytes(StandardCharsets.UTF_8)));
+                new ByteArrayResource(script(dialect.script(part)).getBytes(StandardCharsets.UTF_8)));
         return (connection) -> {
             try {
                 script.populate(connection);
             }
             catch (ScriptException ex) {
-                if (name.equals(Dialect.MYSQL.transactionScript())) {
-                    // A MySQL script has no error handler, and the connection is pooled.
-                    try (Statement statement = connection.createStatement()) {
-                        statement.execute(RESTORE_LOCK_TIMEOUT);
-                    }
-                }
+                dialect.resetAfterFailure(connection, part);
                 throw ex;
             }
         };
-    }
-
-    private static boolean isLockTimeout(ScriptException failure) {
-        return failure.getMostSpecificCause() instanceof SQLException cause
-                && ("55P03".equals(cause.getSQLState()) || cause.getErrorCode() == 1205);
     }
 
     private String script(String name) {
@@ -265,7 +242,7 @@ public record DurableTables(String prefix) {
     }
 
     private static boolean isMissingFrom(DataSource database, List<String> tables) {
-        Dialect.of(database);
+        SchemaCheck.dialectOf(database);
         try {
             for (String table : tables) {
                 new JdbcTemplate(database).queryForList("select 1 from " + table + " where 1 = 0");
@@ -273,7 +250,7 @@ public record DurableTables(String prefix) {
             return false;
         }
         catch (DataAccessException ex) {
-            if (isForbidden(ex)) {
+            if (SqlFailure.FORBIDDEN.isCauseOf(ex)) {
                 throw new PermissionDeniedDataAccessException(String.valueOf(ex.getMostSpecificCause().getMessage()),
                         ex);
             }
@@ -323,11 +300,6 @@ public record DurableTables(String prefix) {
         // The pool may have auto-commit turned off.
         new TransactionTemplate(new JdbcTransactionManager(database)).executeWithoutResult((status) -> tables
             .forEach((table) -> jdbc.update("delete from " + table + " where hub_id = ?", hubId)));
-    }
-
-    private static boolean isForbidden(DataAccessException failure) {
-        return failure.getMostSpecificCause() instanceof SQLException refusal
-                && (FORBIDDEN.contains(String.valueOf(refusal.getSQLState())) || refusal.getErrorCode() == DENIED);
     }
 
 }

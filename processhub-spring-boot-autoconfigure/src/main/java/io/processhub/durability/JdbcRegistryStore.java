@@ -11,7 +11,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.JdbcChildTable;
-import io.processhub.internal.store.jdbc.SqlExecutor;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.RegistryStore;
 

@@ -3,7 +3,6 @@ package io.processhub.durability;
 import java.sql.Types;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,10 +11,10 @@ import java.util.TreeSet;
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
-import io.processhub.internal.store.jdbc.Columns;
 import io.processhub.internal.store.jdbc.SchemaCheck;
-import io.processhub.internal.store.jdbc.Sql;
-import io.processhub.internal.store.jdbc.SqlExecutor;
+import io.processhub.internal.store.jdbc.dialect.Columns;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
@@ -55,14 +54,9 @@ public final class JdbcStates implements DurableStates {
     }
 
     private static Columns columns(String table) {
-        LinkedHashMap<String, String> types = new LinkedHashMap<>();
-        types.put("hub_id", "varchar");
-        types.put("child_key", "varchar");
-        types.put("start_id", "bigint");
-        types.put("epoch", "bigint");
-        types.put("version", "bigint");
-        types.put("content", "blob");
-        return new Columns(table, List.of("hub_id", "child_key"), types, "content is null");
+        return Columns.of(table, List.of("hub_id", "child_key"),
+                "hub_id varchar, child_key varchar, start_id bigint, epoch bigint, version bigint, content blob",
+                "content is null");
     }
 
     @Override

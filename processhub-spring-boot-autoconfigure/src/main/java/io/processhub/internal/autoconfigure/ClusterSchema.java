@@ -7,9 +7,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 import javax.sql.DataSource;
 
@@ -19,8 +16,10 @@ import io.processhub.internal.autoconfigure.properties.ProcessHubProperties;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
-import io.processhub.internal.store.jdbc.Dialect;
-import io.processhub.internal.time.Time;
+import io.processhub.internal.store.jdbc.SchemaCheck;
+import io.processhub.internal.store.jdbc.dialect.Dialect;
+import io.processhub.internal.store.jdbc.dialect.SqlFailure;
+import io.processhub.internal.store.jdbc.session.ServerSessions;
 
 import org.springframework.core.io.ByteArrayResource;
 import org.springframework.core.io.ClassPathResource;
@@ -42,23 +41,16 @@ record ClusterSchema(DataSource database, DurableTables tables) {
      * return its URL.
      */
     String awaitDatabase() {
-        long end = Time.after(CONNECT_TIMEOUT);
-        try (StartupWait wait = StartupWait.begin("for the database (up to 30 s)")) {
-            while (true) {
-                try (Connection connection = this.database.getConnection()) {
-                    return String.valueOf(connection.getMetaData().getURL());
-                }
-                catch (SQLException ex) {
-                    if (!String.valueOf(ex.getSQLState()).matches("08.*|57P03") || wait.isInterrupted()
-                            || Time.hasPassed(end)) {
-                        throw new HubStartException(
-                                "This member needs the database to join its cluster, but cannot connect: "
-                                        + FailureText.withRoot(ex),
-                                "Check that the database is running, and the spring.datasource properties.", ex);
-                    }
-                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
-                }
-            }
+        try (StartupWait wait = StartupWait.begin("for the database (up to 30 s)");
+                Connection connection = ServerSessions.connect(this.database, CONNECT_TIMEOUT, Duration.ofSeconds(1),
+                        (ex) -> SqlFailure.STARTING.matches(ex) && !wait.isInterrupted())) {
+            return String.valueOf(connection.getMetaData().getURL());
+        }
+        catch (SQLException ex) {
+            throw new HubStartException(
+                    "This member needs the database to join its cluster, but cannot connect: "
+                            + FailureText.withRoot(ex),
+                    "Check that the database is running, and the spring.datasource properties.", ex);
         }
     }
 
@@ -67,7 +59,7 @@ record ClusterSchema(DataSource database, DurableTables tables) {
      * others. Otherwise, report all missing tables at once.
      */
     void prepare(ProcessHubProperties properties) {
-        Dialect dialect = Dialect.of(this.database);
+        Dialect dialect = SchemaCheck.dialectOf(this.database);
         if (DurableDatabase.shouldCreateSchema(properties.durability(), this.database)) {
             createMemberTable(dialect);
             return;
@@ -82,7 +74,7 @@ record ClusterSchema(DataSource database, DurableTables tables) {
         }
         List<String> missing = needed.stream().map(this.tables.prefix()::concat).filter(this::isMissing).toList();
         if (!missing.isEmpty()) {
-            String vendor = dialect.name().toLowerCase(Locale.ROOT);
+            String vendor = dialect.vendor();
             String script = "io/processhub/schema/" + vendor + "/R__processhub.sql";
             String action = this.tables.prefix().equalsIgnoreCase(DurableTables.PREFIX)
                     ? "Add classpath:io/processhub/flyway/" + vendor
@@ -104,7 +96,7 @@ record ClusterSchema(DataSource database, DurableTables tables) {
             return;
         }
         try {
-            String script = new ClassPathResource(dialect.script().replace("schema", "member"), DurableTables.class)
+            String script = new ClassPathResource(dialect.script("member"), DurableTables.class)
                 .getContentAsString(StandardCharsets.UTF_8);
             new ResourceDatabasePopulator(new ByteArrayResource(
                     script.replace(DurableTables.PREFIX, this.tables.prefix()).getBytes(StandardCharsets.UTF_8)))

@@ -15,8 +15,8 @@ import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.store.jdbc.JdbcArbiter;
-import io.processhub.internal.store.jdbc.PrimaryServer;
 import io.processhub.internal.store.jdbc.SchemaCheck;
+import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 

@@ -13,9 +13,9 @@ import io.processhub.internal.hazelcast.DatabaseDirectory;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.MemberTable;
-import io.processhub.internal.store.jdbc.HubConnectionPool;
 import io.processhub.internal.store.jdbc.JdbcMemberTable;
-import io.processhub.internal.store.jdbc.SqlExecutor;
+import io.processhub.internal.store.jdbc.session.HubConnectionPool;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 

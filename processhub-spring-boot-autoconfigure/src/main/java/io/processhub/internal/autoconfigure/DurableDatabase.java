@@ -20,13 +20,13 @@ import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.WriteMonitor;
-import io.processhub.internal.store.jdbc.HubConnectionPool;
 import io.processhub.internal.store.jdbc.JdbcChildTable;
 import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
-import io.processhub.internal.store.jdbc.PoolerCheck;
 import io.processhub.internal.store.jdbc.SchemaCheck;
-import io.processhub.internal.store.jdbc.SqlExecutor;
+import io.processhub.internal.store.jdbc.dialect.Dialect;
+import io.processhub.internal.store.jdbc.session.HubConnectionPool;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.NotStoredException;
 import org.slf4j.Logger;
@@ -38,6 +38,7 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.PermissionDeniedDataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * The application's database and the tables that store durable children.
@@ -180,12 +181,12 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
     /** Verify the tables, and return whether the database is reachable. */
     private static boolean requireTables(DurableTables tables, DataSource database) {
         boolean missing;
-        boolean corrupting;
-        boolean sharing;
+        Dialect dialect;
+        Dialect.UnsafeSetting unsafe;
         try {
             missing = tables.isMissingFrom(database);
-            corrupting = SchemaCheck.corruptsBytes(database);
-            sharing = PoolerCheck.sharesStatements(database);
+            dialect = SchemaCheck.dialectOf(database);
+            unsafe = dialect.findUnsafeSetting(database);
         }
         catch (PermissionDeniedDataAccessException ex) {
             throw ex;
@@ -195,15 +196,8 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
                     String.valueOf(NestedExceptionUtils.getMostSpecificCause(ex).getMessage()));
             return false;
         }
-        if (corrupting) {
-            throw new HubStartException(PREFIX
-                    + ".store is jdbc, but the PostgreSQL driver alters binary values, which would corrupt stored states.",
-                    "Remove preferQueryMode=simple from the JDBC URL, or turn standard_conforming_strings on.");
-        }
-        if (sharing) {
-            throw new HubStartException(PREFIX
-                    + ".store is jdbc, but a pooler passes prepared statements between connections, which can lose confirmed commits.",
-                    "Add prepareThreshold=0 to the JDBC URL, or set max_prepared_statements in PgBouncer 1.21 or later.");
+        if (unsafe != null) {
+            throw new HubStartException(PREFIX + ".store is jdbc, but " + unsafe.problem() + ".", unsafe.action());
         }
         if (missing) {
             throw new HubStartException(
@@ -215,8 +209,7 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
         }
         SchemaCheck.reportCollation(database, tables.prefix() + "CHILD");
         SchemaCheck.reportCollation(database, tables.prefix() + "STATE");
-        SchemaCheck.reportPacketLimit(database);
-        SchemaCheck.reportHiddenTable(database, tables.prefix() + "CHILD");
+        dialect.reportSettings(new JdbcTemplate(database), tables.prefix() + "CHILD");
         return true;
     }
 

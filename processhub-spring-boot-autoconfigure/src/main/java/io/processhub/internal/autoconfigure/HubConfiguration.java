@@ -6,7 +6,7 @@ import io.processhub.internal.hub.ChildrenLifecycle;
 import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.schedule.HubSchedules;
 import io.processhub.internal.schedule.ScheduleChild;
-import io.processhub.internal.store.jdbc.HikariReserves;
+import io.processhub.internal.store.jdbc.reserve.HikariReserves;
 import io.processhub.internal.transaction.TransactionManagerObserver;
 import io.processhub.internal.type.ChildEventListeners;
 import io.processhub.internal.type.ChildScheduling;

@@ -13,9 +13,11 @@ import io.processhub.durability.DurableTables;
 import io.processhub.durability.ProcessHubDataSource;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
-import io.processhub.internal.store.jdbc.HubConnectionPool;
-import io.processhub.internal.store.jdbc.PrimaryServer;
-import io.processhub.internal.store.jdbc.SharedPool;
+import io.processhub.internal.store.jdbc.dialect.Dialects;
+import io.processhub.internal.store.jdbc.session.HubConnectionPool;
+import io.processhub.internal.store.jdbc.session.PrimaryServer;
+import io.processhub.internal.store.jdbc.session.SharedPool;
+import io.processhub.internal.store.jdbc.session.UnpooledHikariDataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -43,11 +45,9 @@ final class HubDataSources {
 
     private static final Duration MAX_LIFETIME = Duration.ofMinutes(30);
 
-    /** The classes that are known to open a new connection on each call. */
+    /** Spring's classes that open a new connection on each call. */
     private static final Set<String> UNPOOLED = Set.of("org.springframework.jdbc.datasource.DriverManagerDataSource",
-            "org.springframework.jdbc.datasource.SimpleDriverDataSource", "org.h2.jdbcx.JdbcDataSource",
-            "org.postgresql.ds.PGSimpleDataSource", "com.mysql.cj.jdbc.MysqlDataSource",
-            "org.mariadb.jdbc.MariaDbDataSource");
+            "org.springframework.jdbc.datasource.SimpleDriverDataSource");
 
     private HubDataSources() {
     }
@@ -132,7 +132,8 @@ final class HubDataSources {
      */
     static DataSource forStores(DataSource source, int size, boolean dedicated, DurableTables tables,
             boolean reachable) {
-        if (source instanceof EmbeddedDatabase || UNPOOLED.contains(source.getClass().getName())) {
+        if (source instanceof EmbeddedDatabase || UNPOOLED.contains(source.getClass().getName())
+                || Dialects.isUnpooled(source)) {
             return (size > 0)
                     ? new HubConnectionPool(source, PrimaryServer.of(source), () -> source, size, MAX_LIFETIME)
                     : source;

@@ -21,7 +21,7 @@ import io.processhub.durability.DurableTables;
 import io.processhub.durability.ProcessHubDataSource;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
-import io.processhub.internal.store.jdbc.PoolerCheck;
+import io.processhub.internal.store.jdbc.dialect.PoolerCheck;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Entries;
 import io.processhub.internal.transaction.Accounts.Refused;

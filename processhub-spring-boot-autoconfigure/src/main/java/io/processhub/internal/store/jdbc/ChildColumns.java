@@ -4,7 +4,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +15,8 @@ import io.processhub.Json;
 import io.processhub.Placement;
 import io.processhub.RestartPolicy;
 import io.processhub.internal.protocol.DurableRecords;
+import io.processhub.internal.store.jdbc.dialect.Columns;
+import io.processhub.internal.store.jdbc.dialect.Sql;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -48,18 +49,10 @@ public record ChildColumns(String hubId) {
     }
 
     public static Columns of(String table) {
-        LinkedHashMap<String, String> types = new LinkedHashMap<>();
-        types.put("hub_id", "varchar");
-        types.put("bucket", "int");
-        types.put("child_key", "varchar");
-        types.put("child_type", "varchar");
-        types.put("args", "clob");
-        types.put("options", "clob");
-        types.put("epoch", "bigint");
-        types.put("version", "bigint");
-        types.put("start_id", "bigint");
-        types.put("removed_at", "bigint");
-        return new Columns(table, List.of("hub_id", "bucket", "child_key"), types, REPLACEABLE);
+        return Columns.of(table, List.of("hub_id", "bucket", "child_key"),
+                "hub_id varchar, bucket int, child_key varchar, child_type varchar, args clob, options clob,"
+                        + " epoch bigint, version bigint, start_id bigint, removed_at bigint",
+                REPLACEABLE);
     }
 
     /** Return the values of all columns, in column order. */

@@ -18,6 +18,10 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.runtime.Arbiter;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.ArbiterConnection;
+import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -80,7 +84,7 @@ public final class JdbcArbiter implements Arbiter {
             while (true) {
                 try {
                     long begin = Time.leaseNanos();
-                    // MariaDB can report success when the timeout ends its wait for a
+                    // A database can report success when the timeout ends its wait for a
                     // replica.
                     boolean committed = write(session, question) > 0
                             && Time.leaseNanos() - begin < session.timeout().toNanos();
@@ -200,7 +204,7 @@ public final class JdbcArbiter implements Arbiter {
 
     private static SequencedMap<MemberId, Term> voters(@Nullable String text) {
         SequencedMap<MemberId, Term> voters = new LinkedHashMap<>();
-        // Some databases, such as Oracle, store an empty string as null.
+        // Some databases store an empty string as null.
         String lines = (text == null) ? "" : text;
         lines.lines().forEach((line) -> {
             int end = line.indexOf(' ');

@@ -22,6 +22,11 @@ import io.processhub.internal.protocol.StartFencing;
 import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.WriteMonitor;
+import io.processhub.internal.store.jdbc.dialect.Columns;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlFailure;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
@@ -174,15 +179,14 @@ public final class JdbcChildTable implements ChildTable {
         }
         try {
             if (!missing.isEmpty()) {
-                session.update(new Sql("insert into " + this.table + " (" + all.each("%1$s") + ") values ").each(
-                        List.copyOf(missing.values()), "(" + all.each("?") + ")", ", ",
-                        (row) -> this.columns.values(bucket, row)));
+                session.update(Sql.insert(this.table, all.names(),
+                        missing.values().stream().map((row) -> this.columns.values(bucket, row)).toList()));
             }
         }
         catch (SQLException ex) {
             // Another member was first. Report a serialization failure, so that its row
             // is read and judged.
-            throw SqlFailure.isDuplicateKey(ex) ? new SQLException(ex.getMessage(), "40001", ex) : ex;
+            throw SqlFailure.DUPLICATE_KEY.matches(ex) ? new SQLException(ex.getMessage(), "40001", ex) : ex;
         }
     }
 

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -13,6 +14,9 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 
@@ -56,31 +60,18 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
 
     private List<Listed> page(Range range, String content) {
         List<Listed> rows = this.executor.execute((session) -> {
-            boolean postgres = session.dialect() == Dialect.POSTGRESQL;
-            String key = postgres ? "child_key collate \"C\"" : "child_key";
+            String listIndex = session.dialect().listIndex();
+            String key = Objects.requireNonNullElse(listIndex, "child_key");
             boolean first = range.after().compareTo(range.prefix()) < 0;
             return session.query(
-                    new Sql(postgres ? "set local enable_sort = off; " : "").add(select(content))
+                    new Sql(session.dialect().inIndexOrder()).add(select(content))
                         .add(" and " + key + (first ? " >= ?" : " > ?") + " and " + key + " < ?",
-                                first ? range.prefix() : range.after(), limitOf(range.prefix(), session.dialect()))
+                                first ? range.prefix() : range.after(), session.dialect().afterPrefix(range.prefix()))
                         .add(" and (content is not null or alarm_at is not null) order by "
-                                + (postgres ? "" : "hub_id, ") + key + " limit " + range.limit()),
+                                + ((listIndex != null) ? "" : "hub_id, ") + key + " limit " + range.limit()),
                     JdbcEntityCatalog::read);
         });
         return rows.stream().filter((row) -> row.key().value().startsWith(range.prefix())).toList();
-    }
-
-    /**
-     * Return a text that follows all keys with a prefix. PostgreSQL's encoding may lack
-     * any character outside ASCII, so other keys may precede that text too.
-     */
-    private static String limitOf(String prefix, Dialect dialect) {
-        return switch (dialect) {
-            case POSTGRESQL -> endOf(prefix);
-            // H2 compares UTF-16 units, and the other databases compare code points.
-            case H2 -> prefix + "\uffff\uffff";
-            case MYSQL, MARIADB -> prefix + Character.toString(Character.MAX_CODE_POINT).repeat(2);
-        };
     }
 
     /**
@@ -118,43 +109,32 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
             if (filter.test(EntityKeys.type(key)) && hasContent(prefix)) {
                 types.add(EntityKeys.type(key));
             }
-            key = firstKey(endOf(prefix));
+            key = firstKey(Sql.endOf(prefix));
         }
         return types;
     }
 
-    /**
-     * Return a text after all keys with a prefix, by raising its last ASCII character.
-     */
-    private static String endOf(String prefix) {
-        int last = prefix.length() - 1;
-        while (prefix.charAt(last) >= Byte.MAX_VALUE) {
-            last--;
-        }
-        return prefix.substring(0, last) + (char) (prefix.charAt(last) + 1);
-    }
-
-    /** On PostgreSQL, the key may belong to another hub. */
+    /** With a list index, the key may belong to another hub. */
     private @Nullable ChildKey firstKey(String from) {
-        return this.executor.execute((session) -> {
-            boolean postgres = session.dialect() == Dialect.POSTGRESQL;
-            return session.query(
-                    new Sql(postgres ? JdbcMessageStore.BY_INDEX : "").add(rowsFrom("child_key", from, postgres, 1)),
-                    (row) -> ChildKey.of(row.getString(1)));
-        }).stream().findFirst().orElse(null);
+        return this.executor.execute((session) -> session.query(
+                new Sql(session.dialect().byIndex()).add(rowsFrom("child_key", from, session.dialect().listIndex(), 1)),
+                (row) -> ChildKey.of(row.getString(1))))
+            .stream()
+            .findFirst()
+            .orElse(null);
     }
 
     private boolean hasContent(String prefix) {
         return this.executor.execute((session) -> {
-            boolean postgres = session.dialect() == Dialect.POSTGRESQL;
-            // On PostgreSQL, the list index mixes hubs and the primary key may mix types.
-            for (boolean listIndex : postgres ? List.of(true, false) : List.of(false)) {
-                Sql sample = new Sql((postgres ? JdbcMessageStore.BY_INDEX : "") + "select 1 from (")
+            String listIndex = session.dialect().listIndex();
+            // The list index mixes hubs and the primary key may mix types.
+            for (boolean listed : (listIndex != null) ? List.of(true, false) : List.of(false)) {
+                Sql sample = new Sql(session.dialect().byIndex() + "select 1 from (")
                     .add(rowsFrom("hub_id, child_key, content is not null or alarm_at is not null as used", prefix,
-                            listIndex, SAMPLE))
+                            listed ? listIndex : null, SAMPLE))
                     .add(") candidates where hub_id = ? and used and left(child_key, char_length(?)) = ? limit 1",
                             this.hubId, prefix, prefix);
-                if (!session.query(sample, (_) -> true).isEmpty()) {
+                if (session.exists(sample)) {
                     return true;
                 }
             }
@@ -164,13 +144,12 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
 
     /**
      * Select rows by their position in one index, so that the limit bounds the cost.
-     * @param listIndex whether to use PostgreSQL's index of all hubs' keys instead of the
-     * primary key
+     * @param listIndex the index of all hubs' keys, or {@code null} for the primary key
      */
-    private Sql rowsFrom(String columns, String from, boolean listIndex, int limit) {
+    private Sql rowsFrom(String columns, String from, @Nullable String listIndex, int limit) {
         String select = "select " + columns + " from " + this.table;
-        return listIndex ? new Sql(
-                select + " where child_key collate \"C\" >= ? order by child_key collate \"C\" limit " + limit, from)
+        return (listIndex != null)
+                ? new Sql(select + " where " + listIndex + " >= ? order by " + listIndex + " limit " + limit, from)
                 : new Sql(select + " where hub_id = ? and child_key >= ? order by hub_id, child_key limit " + limit,
                         this.hubId, from);
     }

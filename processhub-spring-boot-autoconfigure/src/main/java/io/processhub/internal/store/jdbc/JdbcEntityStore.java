@@ -2,7 +2,6 @@ package io.processhub.internal.store.jdbc;
 
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Types;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -16,7 +15,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
@@ -26,6 +24,12 @@ import io.processhub.durability.DurableTables;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.StateEnvelope;
+import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
+import io.processhub.internal.store.jdbc.dialect.EntityTable;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlFailure;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,24 +39,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcEntityStore implements ConditionalEntityStore {
 
-    static final String COLUMNS = "hub_id, child_key, epoch, version, content, alarm_at";
-
-    private static final String EXPECTED = "epoch = ? and version between ? and ?";
-
     private final SqlExecutor executor;
 
     private final String table;
 
     private final String hubId;
 
-    private final String updateRow;
+    private final EntityTable entities;
 
     /** Create a store. The database is not accessed yet. */
     public JdbcEntityStore(DataSource database, DurableTables tables, String hubId, Duration timeout) {
         this.executor = new SqlExecutor(database, timeout);
         this.table = tables.entityTable();
         this.hubId = hubId;
-        this.updateRow = "update " + this.table + " set epoch = ?, version = ?, content = ?, alarm_at = ?";
+        this.entities = new EntityTable(this.table, hubId);
     }
 
     /**
@@ -77,7 +77,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         });
     }
 
-    /** With {@code useAffectedRows}, MySQL does not count a row that keeps its values. */
+    /** A driver may not count a row that keeps its values. */
     private static boolean isSame(@Nullable Entry one, @Nullable Entry other) {
         return (one == null || other == null) ? one == null && other == null
                 : one.epoch() == other.epoch() && one.version() == other.version()
@@ -97,8 +97,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
 
     @Override
     public List<Map.Entry<ChildKey, Long>> scanEmpty(String after, int limit) {
-        return this.executor.execute((session) -> session.query(new Sql(((session.dialect() == Dialect.POSTGRESQL)
-                ? "set local enable_sort = off; " : "")
+        return this.executor.execute((session) -> session.query(new Sql(session.dialect().inIndexOrder()
                 + "select child_key, case when alarm_at is null and (content is null or content = ?) then epoch else 0 end from "
                 + session.dialect().byPrimaryKey(this.table)
                 + " where hub_id = ? and child_key > ? order by hub_id, child_key limit " + limit,
@@ -107,7 +106,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     }
 
     private Map<ChildKey, Entry> read(SqlSession session, Collection<ChildKey> keys) throws SQLException {
-        return read(session, keys, COLUMNS);
+        return read(session, keys, EntityTable.COLUMNS);
     }
 
     private Map<ChildKey, Entry> read(SqlSession session, Collection<ChildKey> keys, String columns)
@@ -115,7 +114,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         Map<ChildKey, Entry> stored = new HashMap<>();
         for (List<ChildKey> part : session.split(keys, (_) -> 0)) {
             session
-                .query(new Sql("select " + columns + " from " + this.table).add(where(part)),
+                .query(new Sql("select " + columns + " from " + this.table).add(this.entities.where(part)),
                         (row) -> Map.entry(SchemaCheck.requireRequested(row.getString("child_key"), part), entry(row)))
                 .forEach((row) -> stored.put(row.getKey(), row.getValue()));
         }
@@ -135,7 +134,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             for (List<Write> part : statements(session,
                     writes.stream().filter((write) -> !applied.contains(write.key())).toList())) {
                 if (apply(session, part)) {
-                    applied.addAll(keys(part));
+                    part.forEach((write) -> applied.add(write.key()));
                 }
             }
             return applied;
@@ -146,10 +145,11 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     public Map<ChildKey, Entry> raiseEpochs(Map<ChildKey, Long> epochs, long version) {
         Map<ChildKey, Entry> raised = new HashMap<>();
         return epochs.isEmpty() ? raised : this.executor.execute((session) -> {
-            if (session.dialect() == Dialect.POSTGRESQL) {
+            CombinedStatements combined = session.dialect().combinedStatements();
+            if (combined != null) {
                 for (List<ChildKey> part : session.split(new TreeSet<>(epochs.keySet()), (_) -> 0)) {
                     session
-                        .update(PostgresEntitySql.raiseEpochs(this.table, this.hubId, part, epochs, version),
+                        .update(combined.raiseEpochs(this.entities, part, epochs, version),
                                 (row) -> Map.entry(ChildKey.of(row.getString("child_key")), entry(row)))
                         .forEach((row) -> raised.put(row.getKey(), row.getValue()));
                 }
@@ -177,9 +177,8 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
 
     /** Lock a row, and return whether it meets a condition. */
     boolean lock(SqlSession session, ChildKey key, Expected expected) throws SQLException {
-        return !session
-            .query(new Sql("select 1 from " + this.table).add(where(key, expected)).add(" for update"), (_) -> true)
-            .isEmpty();
+        return session
+            .exists(new Sql("select 1 from " + this.table).add(this.entities.where(key, expected)).add(" for update"));
     }
 
     /**
@@ -188,27 +187,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
      */
     boolean skip(SqlSession session, Replace write) throws SQLException {
         return session.update(new Sql("update " + this.table + " set version = ?", write.entry().version())
-            .add(where(write.key(), write.expected()))) == 1;
-    }
-
-    private Sql where(ChildKey key) {
-        return new Sql(" where hub_id = ? and child_key = ?", this.hubId, key.value());
-    }
-
-    private Sql where(ChildKey key, Expected expected) {
-        return where(key).add(" and " + EXPECTED, expected.epoch(), expected.minVersion(), expected.maxVersion());
-    }
-
-    /**
-     * Return the assignment of the write time. A table from before that column existed
-     * gets none.
-     */
-    private static Sql writtenAt(List<Replace> rows) {
-        List<Replace> changed = rows.stream().filter((row) -> row.writtenAt() != 0).toList();
-        return changed.isEmpty() ? new Sql("")
-                : new Sql(", written_at = case when child_key in (")
-                    .each(changed, "?", ", ", (row) -> List.of(row.key().value()))
-                    .add(") then ? else written_at end", changed.getFirst().writtenAt());
+            .add(this.entities.where(write.key(), write.expected()))) == 1;
     }
 
     private static int size(Write write) {
@@ -224,20 +203,21 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     boolean apply(SqlSession session, List<Write> writes) throws SQLException {
         int count = switch (writes.getFirst()) {
             case Insert _ -> insert(session, writes.stream().map(Insert.class::cast).toList());
-            case Replace _ -> replace(session, writes.stream().map(Replace.class::cast).toList());
+            case Replace _ -> session.dialect()
+                .replaceEntities(session, this.entities, writes.stream().map(Replace.class::cast).toList());
             case Delete _ -> delete(session, writes.stream().map(Delete.class::cast).toList());
         };
         return count == writes.size();
     }
 
     private int insert(SqlSession session, List<Insert> rows) throws SQLException {
-        Sql sql = new Sql("insert into " + this.table + " (" + COLUMNS + ") values ").each(rows, "(?, ?, ?, ?, ?, ?)",
-                ", ", (row) -> values(row.key(), row.entry()));
+        Sql sql = new Sql("insert into " + this.table + " (" + EntityTable.COLUMNS + ") values ").each(rows,
+                "(?, ?, ?, ?, ?, ?)", ", ", (row) -> values(row.key(), row.entry()));
         try {
-            return session.update(sql.add((session.dialect() == Dialect.POSTGRESQL) ? " on conflict do nothing" : ""));
+            return session.update(sql.add(session.dialect().skipDuplicates()));
         }
         catch (SQLException ex) {
-            if (!SqlFailure.isDuplicateKey(ex)) {
+            if (!SqlFailure.DUPLICATE_KEY.matches(ex)) {
                 throw ex;
             }
             // Another member was first. Otherwise, reading the rows singly reports the
@@ -249,94 +229,28 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         }
     }
 
-    private int replace(SqlSession session, List<Replace> rows) throws SQLException {
-        if (session.dialect().isMySqlFamily() && !session.isShared()) {
-            return session.update(replaceInMySql(session.dialect(), rows));
-        }
-        if (rows.size() > 1) {
-            return session.update(PostgresEntitySql.replace(this.table, this.hubId, rows));
-        }
-        Replace row = rows.getFirst();
-        Entry entry = row.entry();
-        session.requireUnlocked(this.table, where(row.key()));
-        Sql sql = new Sql(this.updateRow, entry.epoch(), entry.version(), content(entry), alarm(entry));
-        if (row.writtenAt() != 0) {
-            sql.add(", written_at = ?", row.writtenAt());
-        }
-        return session.update(sql.add(where(row.key(), row.expected())));
-    }
-
-    /**
-     * The derived table supplies NOWAIT, which an update does not have. MySQL must read
-     * it first, so it is joined. MariaDB applies NOWAIT to the whole statement, and would
-     * create a temporary table on disk for a join.
-     */
-    private Sql replaceInMySql(Dialect dialect, List<Replace> rows) {
-        String byKey = dialect.byPrimaryKey(this.table);
-        Sql unlocked = new Sql("(select count(*) as n from " + byKey).add(where(keys(rows)))
-            .add(" for update nowait) unlocked");
-        boolean joined = dialect == Dialect.MYSQL;
-        Sql update = joined ? new Sql("update ").add(unlocked).add(" straight_join ") : new Sql("update ");
-        update.add(byKey)
-            .add(" set epoch = ")
-            .add(perRow(rows, Entry::epoch))
-            .add(", version = ")
-            .add(perRow(rows, Entry::version))
-            .add(", content = ")
-            .add(perRow(rows, JdbcEntityStore::content))
-            .add(", alarm_at = ")
-            .add(perRow(rows, JdbcEntityStore::alarm))
-            .add(writtenAt(rows))
-            .add(whereExpected(rows, Replace::expected));
-        return joined ? update : update.add(" and (select n from ").add(unlocked).add(") > 0");
-    }
-
-    private static Sql perRow(List<Replace> rows, Function<Entry, Object> value) {
-        return new Sql("case child_key ")
-            .each(rows, "when ? then ?", " ", (row) -> List.of(row.key().value(), value.apply(row.entry())))
-            .add(" end");
-    }
-
     private int delete(SqlSession session, List<Delete> rows) throws SQLException {
-        session.requireUnlocked(this.table, where(keys(rows)));
-        return session.update(session.dialect().deleteFrom(this.table).add(whereExpected(rows, Delete::expected)));
-    }
-
-    private <W extends Write> Sql whereExpected(List<W> rows, Function<W, Expected> condition) {
-        return where(keys(rows)).add(" and case child_key ").each(rows, "when ? then " + EXPECTED, " ", (row) -> {
-            Expected expected = condition.apply(row);
-            return List.of(row.key().value(), expected.epoch(), expected.minVersion(), expected.maxVersion());
-        }).add(" end");
-    }
-
-    private Sql where(List<ChildKey> keys) {
-        return new Sql(" where hub_id = ?", this.hubId).andKeyIn(keys);
-    }
-
-    private static List<ChildKey> keys(List<? extends Write> writes) {
-        return writes.stream().map(Write::key).toList();
+        session.requireUnlocked(this.table, this.entities.whereKeysOf(rows));
+        return session
+            .update(session.dialect().deleteFrom(this.table).add(this.entities.whereExpected(rows, Delete::expected)));
     }
 
     private List<Object> values(ChildKey key, Entry entry) {
-        return List.of(this.hubId, key.value(), entry.epoch(), entry.version(), content(entry), alarm(entry));
-    }
-
-    static Object content(Entry entry) {
-        return Sql.nullable(entry.content(), Types.VARBINARY);
-    }
-
-    static Object alarm(Entry entry) {
-        Instant alarm = entry.alarm();
-        return Sql.nullable((alarm != null) ? alarm.toEpochMilli() : null, Types.BIGINT);
+        return List.of(this.hubId, key.value(), entry.epoch(), entry.version(), EntityTable.content(entry),
+                EntityTable.alarm(entry));
     }
 
     @Override
     public List<DueAlarm> findOldestDue(Instant now, @Nullable DueAlarm after, int limit) {
         long from = (after != null) ? after.time().toEpochMilli() : Long.MIN_VALUE;
         return this.executor.execute((session) -> {
-            String select = selectByAlarmIndex(session) + " where hub_id = ? and alarm_at between ? and ?";
+            // With outdated statistics, the database would read and sort a whole backlog
+            // for each page.
+            String select = session.dialect().inIndexOrder() + "select alarm_at, child_key from "
+                    + session.dialect().byAlarmIndex(session, this.table)
+                    + " where hub_id = ? and alarm_at between ? and ?";
             long until = now.toEpochMilli();
-            if (session.dialect() != Dialect.POSTGRESQL) {
+            if (!session.dialect().sortsIncrementally()) {
                 // The index does not order the keys. Find the time at which the page
                 // ends, so that only the page is sorted.
                 until = session
@@ -353,27 +267,6 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             return session.query(page.add(" order by alarm_at, child_key limit " + limit),
                     (row) -> new DueAlarm(Instant.ofEpochMilli(row.getLong(1)), ChildKey.of(row.getString(2))));
         });
-    }
-
-    /**
-     * Begin a query that follows the order of the alarm index. With outdated statistics,
-     * the database would read and sort a whole backlog for each page.
-     */
-    private String selectByAlarmIndex(SqlSession session) throws SQLException {
-        String select = "select alarm_at, child_key from " + this.table;
-        return switch (session.dialect()) {
-            case H2 -> select;
-            case POSTGRESQL -> "set local enable_sort = off; " + select;
-            // The index may be missing, or an operator may have named it differently.
-            case MYSQL,
-                    MARIADB ->
-                select + session
-                    .query(new Sql("show index from " + this.table + " where Column_name = 'alarm_at'"),
-                            (row) -> " force index (`" + row.getString("Key_name") + "`)")
-                    .stream()
-                    .findFirst()
-                    .orElse("");
-        };
     }
 
     /** The hub calls {@link #findOldestDue} instead, whose order matches the index. */

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 
 /**
  * The rows of one cluster in {@code PROCESSHUB_MEMBER}. Each is rewritten every second,

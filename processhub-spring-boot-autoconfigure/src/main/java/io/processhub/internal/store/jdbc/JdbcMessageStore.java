@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,12 +30,17 @@ import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
+import io.processhub.internal.store.jdbc.dialect.InboxQueries;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The table of messages. An inbox is always read from its oldest remaining row
- * ({@link MessageFloors}), so a message whose transaction commits late is not skipped.
+ * ({@link InboxQueries}), so a message whose transaction commits late is not skipped.
  * <p>
  * Each index serves one query, and no other index has that query's first column, so plans
  * do not depend on statistics. {@code inbox} is the receiver of a pending message,
@@ -64,21 +69,6 @@ final class JdbcMessageStore implements MessageStore {
 
     private static final int MIN_SCAN = 100;
 
-    private static final Set<String> NUMERIC = Set.of("sent_at", "due_at", "attempts", "ready_at", "poll_at",
-            "retry_at");
-
-    private static final String INSERT_ARRAYS = "(%1$s) select %1$s from unnest(?::text[], %2$s) n (child_key, %1$s)"
-        .formatted(String.join(", ", COLUMNS),
-                COLUMNS.stream()
-                    .map((column) -> NUMERIC.contains(column) ? "?::text[]::bigint[]" : "?::text[]")
-                    .collect(Collectors.joining(", ")));
-
-    /**
-     * With outdated statistics, PostgreSQL would read and sort a whole backlog for each
-     * page, or compile a cheap query.
-     */
-    static final String BY_INDEX = "set local enable_sort = off; set local enable_bitmapscan = off; set local jit = off; ";
-
     private final SqlExecutor executor;
 
     private final String table;
@@ -99,7 +89,8 @@ final class JdbcMessageStore implements MessageStore {
 
     private final SharedRequests<StoredMessage, Set<String>> starts = new SharedRequests<>(this::startAll);
 
-    private final SnapshotHorizon horizon;
+    /** Created by the first query, which reveals the dialect. */
+    private final AtomicReference<@Nullable InboxQueries> queries = new AtomicReference<>();
 
     private volatile long namesPurgedAt = Time.nanos();
 
@@ -126,7 +117,6 @@ final class JdbcMessageStore implements MessageStore {
         this.executor = executor;
         this.table = table;
         this.hubId = hubId;
-        this.horizon = new SnapshotHorizon(table);
         this.select = "select seq, " + String.join(", ", COLUMNS.subList(0, COLUMNS.indexOf("hub_id")))
                 + ", ready_at from " + table;
         this.startedQueue = TextDigest.hex(hubId, STARTED);
@@ -134,6 +124,11 @@ final class JdbcMessageStore implements MessageStore {
         for (Status status : Status.values()) {
             this.queues.put(status, TextDigest.hex(hubId, status.name()));
         }
+    }
+
+    private InboxQueries queries(SqlSession session) {
+        return Objects.requireNonNull(this.queries
+            .updateAndGet((known) -> (known != null) ? known : session.dialect().inboxQueries(this.table)));
     }
 
     private String inbox(ChildKey receiver) {
@@ -204,11 +199,8 @@ final class JdbcMessageStore implements MessageStore {
             .sum(), 0, Integer.MAX_VALUE);
     }
 
-    /**
-     * Return the parts of a PostgreSQL statement that apply the independent changes of
-     * each written row.
-     */
-    PostgresEntitySql.MessageParts partsFor(List<TransactionalStore.Commit> commits) {
+    /** Return the independent changes of each written row. */
+    CombinedStatements.Messages changesOf(List<TransactionalStore.Commit> commits) {
         List<List<Object>> consumed = new ArrayList<>();
         List<List<Object>> sent = new ArrayList<>();
         for (TransactionalStore.Commit commit : commits) {
@@ -223,29 +215,11 @@ final class JdbcMessageStore implements MessageStore {
                 }
             }
         }
-        PostgresEntitySql.MessageParts parts = new PostgresEntitySql.MessageParts(new Sql(""), new Sql(""),
-                new Sql(""));
-        if (!consumed.isEmpty()) {
-            parts.before()
-                .add("held as (select child_key, slot from unnest(?::text[], ?::text[], ?::text[], ?::text[]) c (child_key, slot, id, status), lateral (select from "
-                        + this.table
-                        + " m where m.slot = c.slot and m.id = c.id and m.status = c.status for update) found), ",
-                        Sql.textColumns(consumed));
-            parts.condition().add(" where (select count(distinct slot) from held) = ?", consumed.size());
-            parts.after()
-                .add(", consumed as (delete from " + this.table + " where slot = any(array(select slot from held"
-                        + PostgresEntitySql.IF_WRITTEN + ")))");
-        }
-        if (!sent.isEmpty()) {
-            parts.after()
-                .add(", sent as (insert into " + this.table + " " + INSERT_ARRAYS + PostgresEntitySql.IF_WRITTEN + ")",
-                        Sql.textColumns(sent));
-        }
-        return parts;
+        return new CombinedStatements.Messages(this.table, COLUMNS, consumed, sent);
     }
 
     private void cancel(SqlSession session, List<String> slots) throws SQLException {
-        if (session.isShared() && session.dialect().isMySqlFamily()) {
+        if (session.isShared() && session.dialect().locksGaps()) {
             // Under REPEATABLE READ, deleting a missing row locks a gap, and unrelated
             // senders would deadlock.
             insert(session,
@@ -265,13 +239,8 @@ final class JdbcMessageStore implements MessageStore {
         for (List<StoredMessage> part : session.split(messages, StoredMessage::size)) {
             Sql upsert = session.dialect().upsert(this.table, COLUMNS, part.stream().map(this::values).toList());
             // With its predecessor's number, a replacement would overtake other messages,
-            // or a floor would hide it.
-            if (session.dialect() == Dialect.POSTGRESQL) {
-                session.update(upsert.add(", seq = excluded.seq"));
-                continue;
-            }
-            // MySQL counts a replaced row twice. Deleting first would lock a gap.
-            boolean mayHaveReplaced = session.update(upsert) > part.size() || session.dialect() == Dialect.H2;
+            // or a floor would hide it. Deleting first would lock a gap.
+            boolean mayHaveReplaced = session.dialect().upsertMessages(session, upsert, part.size());
             if (mayHaveReplaced
                     && part.stream().anyMatch((message) -> message.isNamed() && message.status() == Status.PENDING)) {
                 session.update(delete(session, part.stream().map(StoredMessage::slot).toList()));
@@ -289,7 +258,9 @@ final class JdbcMessageStore implements MessageStore {
                 text(pending ? inbox(message.receiver()) : null), message.readyAt(), text(null), 0L);
     }
 
-    /** PostgreSQL rejects the NUL character, which an exception's message may contain. */
+    /**
+     * A database may reject the NUL character, which an exception's message may contain.
+     */
     static Object text(@Nullable String value) {
         return Sql.escapable((value != null) ? value.replace('\0', ' ') : null);
     }
@@ -372,7 +343,7 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     private static <T> List<T> query(SqlSession session, Sql sql, SqlSession.RowReader<T> reader) throws SQLException {
-        return session.query(new Sql((session.dialect() == Dialect.POSTGRESQL) ? BY_INDEX : "").add(sql), reader);
+        return session.query(new Sql(session.dialect().byIndex()).add(sql), reader);
     }
 
     @Override
@@ -439,7 +410,7 @@ final class JdbcMessageStore implements MessageStore {
         });
     }
 
-    /** With a condition on {@code inbox}, PostgreSQL might scan that column's index. */
+    /** With a condition on {@code inbox}, the database might scan that column's index. */
     private Sql andInInbox() {
         return new Sql(" and status = 'PENDING' and queue <> ?", this.discardedQueue);
     }
@@ -471,52 +442,18 @@ final class JdbcMessageStore implements MessageStore {
         String columns = this.select + " where inbox = %1$s and %2$s and sender not in (select sender from "
                 + this.table + " where retry_inbox = %1$s and retry_at > ?)";
         String page = "(" + columns + " order by inbox, due_at, seq limit " + limit + ")";
-        List<Sql> queries = (session.dialect() == Dialect.POSTGRESQL)
-                ? List.of(new Sql(PostgresEntitySql.CACHED_PLAN + "select m.* from ")
-                    .add(dueIn(session, inboxes, now, (range) -> new Sql(page.formatted("wanted.name", range), now))))
-                : session.split(inboxes, (_) -> 0)
-                    .stream()
-                    .map((part) -> new Sql("").each(part,
-                            (page + " union all " + page).formatted("?", "due_at between ? and ?"), " union all ",
-                            (name) -> List.of(name, 0L, 0L, name, now, name, 1L, now, name, now)))
-                    .toList();
-        for (Sql sql : queries) {
+        for (Sql sql : queries(session).pages(session, inboxes, now, page)) {
             query(session, sql, (row) -> Map.entry(row.getLong("seq"), read(row)))
                 .forEach((row) -> bySequence.put(row.getKey(), row.getValue()));
         }
         return bySequence.values().stream().collect(Collectors.groupingBy((message) -> message.call().receiver()));
     }
 
-    /**
-     * Return a PostgreSQL table {@code m} that has the rows of a query for each inbox and
-     * each condition that selects due messages.
-     */
-    private Sql dueIn(SqlSession session, List<String> inboxes, long now, Function<String, Sql> query)
-            throws SQLException {
-        SnapshotHorizon.Held held = this.horizon.held();
-        Sql sql = (held != null)
-                ? MessageFloors.wanted(inboxes, held.floors().ofInboxes(session, inboxes, held.settled(), now))
-                : new Sql("unnest(?::text[]) wanted (name)", (Object) inboxes.toArray(String[]::new));
-        // The last condition passes over delivered messages within the index.
-        List<String> ranges = (held != null)
-                ? List.of("due_at = 0 and seq >= wanted.prompt", "due_at between wanted.time and clock.now",
-                        "due_at between 1 and least(wanted.time - 1, clock.now) and seq > wanted.settled")
-                : List.of("due_at between 0 and 0", "due_at between 1 and clock.now");
-        sql.add(", (select ?::bigint) clock (now), lateral (", now);
-        for (int i = 0; i < ranges.size(); i++) {
-            sql.add((i > 0) ? " union all " : "").add(query.apply(ranges.get(i)));
-        }
-        return sql.add(") m");
-    }
-
     @Override
     public int countDue(ChildKey receiver, long now, int limit) {
         String rows = "(select 1 as one from " + this.table + " where inbox = %s and %s limit " + limit + ")";
         return this.executor.execute((session) -> {
-            Sql due = (session.dialect() == Dialect.POSTGRESQL)
-                    ? dueIn(session, List.of(inbox(receiver)), now,
-                            (range) -> new Sql(rows.formatted("wanted.name", range)))
-                    : new Sql(rows.formatted("?", "due_at <= ?") + " due", inbox(receiver), now);
+            Sql due = queries(session).due(session, inbox(receiver), now, rows);
             return Math.min(limit,
                     query(session, new Sql("select count(*) from ").add(due), (row) -> row.getInt(1)).getFirst());
         });
@@ -553,7 +490,8 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public List<Due> findDue(long now, Due after, int limit) {
         return this.executor.execute((session) -> {
-            long start = after.equals(Due.START) ? startOfPending(session, now) : after.readyAt();
+            long start = after.equals(Due.START) ? queries(session).startOf(session, queue(Status.PENDING), now)
+                    : after.readyAt();
             return query(session,
                     new Sql("select receiver, ready_at, seq, retry_at from " + this.table
                             + " where queue = ? and ready_at <= ?", queue(Status.PENDING), now)
@@ -562,37 +500,22 @@ final class JdbcMessageStore implements MessageStore {
         });
     }
 
-    private long startOfPending(SqlSession session, long now) throws SQLException {
-        SnapshotHorizon.Held held = this.horizon.held();
-        return (held != null) ? held.floors().ofQueue(session, queue(Status.PENDING), held.settled(), now)
-                : Long.MIN_VALUE;
-    }
-
     @Override
     public void checkSnapshots() {
         this.executor.execute((session) -> {
-            if (session.dialect() == Dialect.POSTGRESQL) {
-                this.horizon.check(session);
-            }
+            queries(session).checkSnapshots(session);
             return true;
         });
     }
 
     @Override
     public @Nullable LongSnapshot longSnapshot() {
-        SnapshotHorizon.Held held = this.horizon.held();
-        return (held != null) ? new LongSnapshot(held.holder(), Time.since(held.since())) : null;
+        InboxQueries known = this.queries.get();
+        return (known != null) ? known.longSnapshot() : null;
     }
 
-    /**
-     * Many messages can have the same time, so the index must find the position among
-     * them.
-     */
-    private static Sql pageAfter(SqlSession session, long time, long sequence, int limit) {
-        return ((session.dialect() == Dialect.POSTGRESQL) ? new Sql(" and (ready_at, seq) > (?, ?)", time, sequence)
-                : new Sql(" and ready_at >= ? and (ready_at > ? or ready_at = ? and seq > ?)", time, time, time,
-                        sequence))
-            .add(" order by queue, ready_at, seq limit " + limit);
+    private Sql pageAfter(SqlSession session, long time, long sequence, int limit) {
+        return queries(session).andAfter(time, sequence).add(" order by queue, ready_at, seq limit " + limit);
     }
 
     @Override
@@ -641,7 +564,7 @@ final class JdbcMessageStore implements MessageStore {
             .execute((session) -> query(session,
                     new Sql("select count(*), min(ready_at), (select count(*) from " + oldest + " dead) from " + oldest
                             + " due", queue(Status.DEAD), Long.MIN_VALUE, Long.MAX_VALUE, queue(Status.PENDING),
-                            startOfPending(session, now), now),
+                            queries(session).startOf(session, queue(Status.PENDING), now), now),
                     (row) -> new Backlog(row.getInt(1),
                             Duration.ofMillis((row.getInt(1) > 0) ? now - row.getLong(2) : 0), row.getInt(3))))
             .getFirst();

@@ -5,6 +5,9 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.store.jdbc.dialect.Dialects;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 
 /**
  * Lists the members that use a hub's tables, whatever their cluster. The rows are in
@@ -25,7 +28,7 @@ public record JdbcPresenceTable(SqlExecutor executor, String table, String hubId
             session.skipFlush();
             String now = session.dialect().millis();
             // No other process can use an in-memory database.
-            return String.valueOf(session.connection().getMetaData().getURL()).startsWith("jdbc:h2:mem:")
+            return Dialects.isInMemory(session.connection().getMetaData().getURL())
                     || session.update(new Sql("update " + this.table + " set version = " + now
                             + ", content = ? where hub_id = ? and child_key = ?", values)) > 0
                     || session.update(new Sql("insert into " + this.table

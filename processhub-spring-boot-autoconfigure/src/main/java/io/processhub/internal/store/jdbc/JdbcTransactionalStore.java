@@ -2,7 +2,6 @@ package io.processhub.internal.store.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.SQLSyntaxErrorException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -15,12 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
-import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
@@ -32,18 +31,23 @@ import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.TransactionalStore;
-import io.processhub.internal.store.jdbc.DatabaseMatcher.Match;
+import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
+import io.processhub.internal.store.jdbc.dialect.EntityTable;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlFailure;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.DatabaseMatcher;
+import io.processhub.internal.store.jdbc.session.JoinedSession;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 import org.springframework.dao.TransientDataAccessResourceException;
 import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.util.ConcurrentLruCache;
 
 /** Commits rows of the entity, key and message tables together. */
 public final class JdbcTransactionalStore implements TransactionalStore {
-
-    private static final Logger log = EscapingLogger.of(JdbcTransactionalStore.class);
 
     private final SqlExecutor executor;
 
@@ -54,24 +58,20 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     /** Keeps the purge from visiting deleted keys again while a snapshot retains them. */
     private final AtomicLong keyFloor = new AtomicLong(Long.MIN_VALUE);
 
-    private final SessionWatchdog watchdog;
-
     private final JdbcMessageStore messages;
 
     private final SharedRequests<Commit, Optional<Boolean>> messageCommits = new SharedRequests<>(this::commitTogether);
 
     private final StatementLimit singleCommits = new StatementLimit();
 
-    private final String entityTable;
+    private final EntityTable entities;
 
     private final List<String> tables;
 
     private final DatabaseMatcher matcher;
 
-    private final OwnIdleTimeouts idleTimeouts = new OwnIdleTimeouts();
-
-    /** Set when the hub has found its tables. */
-    private volatile @Nullable SharedStatements statements;
+    /** Adds the hub's schema to a statement. Set when the hub has found its tables. */
+    private volatile @Nullable UnaryOperator<String> qualifier;
 
     private final Settings settings;
 
@@ -90,60 +90,41 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         this.states = new JdbcEntityStore(database, tables, hubId, settings.timeout());
         this.keys = new KeyTable(tables.prefix() + "KEY", hubId, settings.keyRetention());
         this.messages = new JdbcMessageStore(this.executor, tables.prefix() + "MESSAGE", hubId);
-        this.entityTable = tables.entityTable();
-        this.tables = List.of(this.entityTable, this.keys.table(), tables.prefix() + "MESSAGE");
+        this.entities = new EntityTable(tables.entityTable(), hubId);
+        this.tables = List.of(this.entities.name(), this.keys.table(), tables.prefix() + "MESSAGE");
         this.settings = settings;
-        this.watchdog = new SessionWatchdog(new SqlExecutor(database, settings.timeout()), settings.timeout());
-        this.matcher = new DatabaseMatcher(database, this.executor, this.watchdog);
+        this.matcher = new DatabaseMatcher(database, this.executor, settings.timeout());
     }
 
     @Override
     public boolean isInstalled() {
-        return this.statements != null;
+        return this.qualifier != null;
     }
 
     @Override
     public boolean checkInstalled() {
         if (!isInstalled()) {
-            this.executor.execute((session) -> hasLastColumn(session) && locate(session));
+            this.executor
+                .execute((session) -> session.dialect().hasLastColumn(session, this.tables) && locate(session));
         }
         return isInstalled();
     }
 
     private boolean locate(SqlSession session) throws SQLException {
-        String schema = this.entityTable.contains(".") ? "" : session.query(switch (session.dialect()) {
-            case POSTGRESQL ->
-                new Sql("select relnamespace::regnamespace::text from pg_class where oid = to_regclass(?)",
-                        this.entityTable);
-            case MYSQL, MARIADB -> new Sql("select concat('`', replace(database(), '`', '``'), '`')");
-            case H2 -> new Sql("select quote_ident(current_schema)");
-        }, (row) -> row.getString(1)).getFirst() + ".";
+        String schema = this.entities.name().contains(".") ? ""
+                : session.query(session.dialect().schemaOf(this.entities.name()), (row) -> row.getString(1)).getFirst()
+                        + ".";
         this.matcher.identifyHub(session);
-        this.statements = new SharedStatements(this.tables, schema, this.settings.timeout());
+        this.qualifier = new ConcurrentLruCache<String, String>(64, (sql) -> qualify(sql, schema))::get;
         return true;
     }
 
-    /**
-     * Look for the column that the script adds last, without causing an error in
-     * PostgreSQL's log.
-     */
-    private boolean hasLastColumn(SqlSession session) throws SQLException {
-        if (session.dialect() == Dialect.POSTGRESQL) {
-            return !session
-                .query(new Sql("select 1 from pg_attribute where attrelid = to_regclass(?) and attname = 'written_at'",
-                        this.entityTable), (_) -> true)
-                .isEmpty();
+    private String qualify(String sql, String schema) {
+        String qualified = sql;
+        for (String table : this.tables) {
+            qualified = qualified.replace(" " + table + " ", " " + schema + table + " ");
         }
-        try {
-            // In H2, a new entity table has the column before the other tables exist.
-            return session
-                .query(new Sql("select written_at from " + String.join(", ", this.tables) + " where 1 = 0"),
-                        (_) -> true)
-                .isEmpty();
-        }
-        catch (SQLSyntaxErrorException ex) {
-            return false;
-        }
+        return qualified;
     }
 
     @Override
@@ -153,7 +134,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     @Override
     public EntityCatalog catalog() {
-        return new JdbcEntityCatalog(this.executor, this.entityTable, this.keys.hubId(), isInstalled(),
+        return new JdbcEntityCatalog(this.executor, this.entities.name(), this.keys.hubId(), isInstalled(),
                 this.settings.clock());
     }
 
@@ -231,8 +212,16 @@ public final class JdbcTransactionalStore implements TransactionalStore {
             }
             changes.addAll(commit.attachments().messages());
         }
-        if (isOneStatement(session, commits)) {
-            return writeTogether(session, writes, receipts, this.messages.partsFor(commits));
+        CombinedStatements combined = session.dialect().combinedStatements();
+        if (combined != null && isOneStatement(session, commits)) {
+            List<Replace> rows = writes.stream()
+                .map(Replace.class::cast)
+                .sorted(Comparator.comparing(Replace::key))
+                .toList();
+            Sql sql = combined.replaceWithAttachments(this.entities, rows,
+                    new CombinedStatements.Keys(this.keys.table(), receipts, this.keys::id),
+                    this.messages.changesOf(commits));
+            return session.update(sql, (count) -> count.getInt(1)).getFirst() == rows.size();
         }
         if (!writeInTurn(session, writes, receipts) || !this.messages.apply(session, changes)) {
             return false;
@@ -252,19 +241,20 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     private boolean lockShared(SqlSession session, ChildKey row, Expected expected) throws SQLException {
-        return (session.dialect() == Dialect.POSTGRESQL) ? session
-            .query(PostgresEntitySql.lockOrRollBack(this.entityTable, this.keys.hubId(), row, expected), (_) -> true)
-            .isEmpty() : this.states.lock(session, row, expected);
+        CombinedStatements combined = session.dialect().combinedStatements();
+        return (combined != null) ? !session.exists(combined.lockOrRollBack(this.entities, row, expected))
+                : this.states.lock(session, row, expected);
     }
 
     /** Write a state and its key without planner settings. Messages need them. */
     private boolean applyShared(SqlSession session, Commit commit) throws SQLException {
         Attachments others = commit.attachments();
-        if (session.dialect() != Dialect.POSTGRESQL || !(commit.write() instanceof Replace write) || others.purge()
+        CombinedStatements combined = session.dialect().combinedStatements();
+        if (combined == null || !(commit.write() instanceof Replace write) || others.purge()
                 || !others.messages().isEmpty() || others.receipts().size() > 1) {
             return apply(session, List.of(commit));
         }
-        Sql sql = PostgresEntitySql.replaceOrRollBack(this.entityTable, this.keys.hubId(), write);
+        Sql sql = combined.replaceOrRollBack(this.entities, write);
         if (!others.receipts().isEmpty()) {
             sql.add("; ").add(this.keys.upsert(session.dialect(), keysOf(commit, write).entrySet()));
         }
@@ -278,24 +268,12 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     private static boolean isOneStatement(SqlSession session, List<Commit> commits) {
-        return session.dialect() == Dialect.POSTGRESQL
+        return session.dialect().combinedStatements() != null
                 && commits.stream().anyMatch((commit) -> !commit.attachments().isEmpty())
                 && commits.stream()
                     .allMatch((commit) -> commit.write() instanceof Replace && !commit.attachments().purge())
                 && JdbcMessageStore.areIndependent(
                         commits.stream().flatMap((commit) -> commit.attachments().messages().stream()).toList());
-    }
-
-    private boolean writeTogether(SqlSession session, List<Write> writes, Map<KeyId, Receipt> receipts,
-            PostgresEntitySql.MessageParts parts) throws SQLException {
-        List<Replace> rows = writes.stream()
-            .map(Replace.class::cast)
-            .sorted(Comparator.comparing(Replace::key))
-            .toList();
-        return session
-            .update(PostgresEntitySql.replaceWithAttachments(this.entityTable, rows, this.keys, receipts, parts),
-                    (count) -> count.getInt(1))
-            .getFirst() == rows.size();
     }
 
     private boolean writeInTurn(SqlSession session, List<Write> writes, Map<KeyId, Receipt> receipts)
@@ -316,23 +294,13 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     @Override
     public Runnable watch(Connection connection, boolean joined) {
-        try {
-            if (joined || isInstalled() && this.matcher.isAffectedByFailover(connection)) {
-                return this.watchdog.watch(connection, joined);
-            }
-        }
-        catch (SQLException ex) {
-            log.debug("Failed to identify the database of a transaction.", ex);
-        }
-        return () -> {
+        return (joined || isInstalled()) ? this.matcher.watch(connection, joined) : () -> {
         };
     }
 
     @Override
     public boolean abortDeadTransactions() {
-        boolean newServer = this.watchdog.check();
-        this.matcher.poll(newServer);
-        return newServer;
+        return this.matcher.check();
     }
 
     @Override
@@ -349,13 +317,10 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public @Nullable SharedTransaction join(Connection connection) {
         try {
-            SharedStatements texts = this.statements;
-            if (texts == null || connection.getAutoCommit()) {
-                return null;
-            }
-            Match match = this.matcher.match(connection);
-            return (match == Match.OTHER) ? null
-                    : new Shared(SqlSession.within(connection, this.settings.timeout(), texts), match == Match.SAME);
+            UnaryOperator<String> known = this.qualifier;
+            JoinedSession joined = (known == null || connection.getAutoCommit()) ? null
+                    : this.matcher.join(connection, known);
+            return (joined != null) ? new Shared(joined) : null;
         }
         catch (SQLException ex) {
             throw translate(ex);
@@ -364,46 +329,23 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private static RuntimeException translate(SQLException failure) {
         String task = "Writing to the ProcessHub tables"
-                + (SqlFailure.isTimeout(failure) ? " within processhub.durability.time-limit" : "");
-        return (SqlFailure.of(failure) == SqlFailure.REJECTED && !SqlFailure.isTimeout(failure))
+                + (SqlFailure.TIMEOUT.matches(failure) ? " within processhub.durability.time-limit" : "");
+        return (SqlFailure.of(failure) == SqlFailure.REJECTED && !SqlFailure.TIMEOUT.matches(failure))
                 ? new UncategorizedSQLException(task, null, failure)
                 : new TransientDataAccessResourceException(task + " failed: " + failure.getMessage(), failure);
     }
 
     private final class Shared implements SharedTransaction {
 
-        /**
-         * A shorter idle timeout in the database is the administrator's limit for hanging
-         * transactions, which a keep-alive would defeat.
-         */
-        private static final Duration MAX_OWN_TIMEOUT = Duration.ofMinutes(10);
+        private final JoinedSession joined;
 
-        private final SqlSession session;
-
-        private @Nullable SessionKeepAlive keepAlive;
-
-        /** Whether the connection is known to reach the hub's server. */
-        private final boolean confirmed;
-
-        private boolean rejected;
-
-        Shared(SqlSession session, boolean confirmed) {
-            this.session = session;
-            this.confirmed = confirmed;
-        }
-
-        private void requireConfirmed() {
-            if (!this.confirmed) {
-                this.rejected = true;
-                throw new TransientDataAccessResourceException(
-                        "The hub could not confirm that the transaction's connection reaches the same database server as its own."
-                                + " This is expected during a failover. Retry the transaction.");
-            }
+        Shared(JoinedSession joined) {
+            this.joined = joined;
         }
 
         private boolean run(SqlExecutor.Work<Boolean> work) {
             try {
-                return work.run(this.session);
+                return work.run(this.joined.session());
             }
             catch (SQLException ex) {
                 throw translate(ex);
@@ -413,25 +355,20 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         @Override
         public void limitIdleTime(Duration atLeast) {
             Duration limit = Collections.max(List.of(atLeast, JdbcTransactionalStore.this.settings.idleTimeout()));
-            run((sql) -> sql.limitIdleTime(limit, limit, JdbcTransactionalStore.this.idleTimeouts));
+            run((sql) -> sql.limitIdleTime(limit, limit));
         }
 
         @Override
         public void keepAliveWhile(BooleanSupplier condition) {
-            Duration limit = JdbcTransactionalStore.this.settings.idleTimeout();
-            run((sql) -> {
-                if (sql.limitIdleTime(limit, Collections.max(List.of(limit, MAX_OWN_TIMEOUT)),
-                        JdbcTransactionalStore.this.idleTimeouts)) {
-                    this.keepAlive = new SessionKeepAlive(JdbcTransactionalStore.this.executor, sql);
-                    this.keepAlive.start(limit, condition);
-                }
+            run((_) -> {
+                this.joined.keepAliveWhile(JdbcTransactionalStore.this.settings.idleTimeout(), condition);
                 return true;
             });
         }
 
         @Override
         public boolean lock(ChildKey row, Expected expected) {
-            requireConfirmed();
+            this.joined.requireConfirmed();
             return run((sql) -> {
                 sql.prepareToEnd();
                 return lockShared(sql, row, expected);
@@ -440,7 +377,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
         @Override
         public boolean write(Commit commit) {
-            requireConfirmed();
+            this.joined.requireConfirmed();
             return run((sql) -> {
                 sql.prepareToEnd();
                 return applyShared(sql, commit);
@@ -449,7 +386,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
         @Override
         public void add(MessageChange change) {
-            requireConfirmed();
+            this.joined.requireConfirmed();
             run((sql) -> JdbcTransactionalStore.this.messages.apply(sql, List.of(change)));
         }
 
@@ -463,20 +400,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
         @Override
         public @Nullable String release() {
-            Optional.ofNullable(this.keepAlive).ifPresent(SessionKeepAlive::end);
-            String exceeded = (this.keepAlive == null) ? this.session.exceededIdleLimit() : null;
-            try {
-                this.session.restoreIdleTime();
-                this.session.abortIfReadOnly();
-                if (this.rejected) {
-                    // The pool would otherwise keep a connection to the former primary.
-                    this.session.connection().abort(Runnable::run);
-                }
-            }
-            catch (SQLException ex) {
-                log.debug("Failed to restore the idle timeout of a broken connection.", ex);
-            }
-            return exceeded;
+            return this.joined.release();
         }
 
     }

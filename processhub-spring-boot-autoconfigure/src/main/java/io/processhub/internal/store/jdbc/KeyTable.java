@@ -15,6 +15,9 @@ import io.processhub.ChildKey;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore.KeyId;
+import io.processhub.internal.store.jdbc.dialect.Dialect;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
 
 /**
  * The table of idempotency keys, with one row each. A row's ID is a hash of the child
@@ -34,11 +37,8 @@ record KeyTable(String table, String hubId, Duration retention) {
         Map<String, KeyId> byId = new HashMap<>();
         keys.forEach((key) -> byId.put(id(key), key));
         Map<KeyId, Receipt> found = new HashMap<>();
-        String select = "select id, received_at, reply, arguments from " + this.table + " where ";
-        Sql query = (session.dialect() == Dialect.POSTGRESQL)
-                ? new Sql(PostgresEntitySql.CACHED_PLAN + select + "id = any(?::text[])",
-                        (Object) byId.keySet().toArray(String[]::new))
-                : new Sql(select).in("id", List.copyOf(byId.keySet()));
+        Sql query = session.dialect()
+            .whereIdIn("select id, received_at, reply, arguments from " + this.table, List.copyOf(byId.keySet()));
         session
             .query(query,
                     (row) -> Map.entry(Objects.requireNonNull(byId.get(row.getString(1))),

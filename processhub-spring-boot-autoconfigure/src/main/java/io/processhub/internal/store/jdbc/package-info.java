@@ -6,6 +6,9 @@
  * {@link io.processhub.durability.JdbcStates}. Tables written by any released version
  * remain readable.
  * <p>
+ * The stores in this package name no database vendor. They obtain connections from the
+ * package {@code session}, and vendor-specific SQL from the package {@code dialect}.
+ * <p>
  * Design decisions:
  * <ul>
  * <li>Starts and stops are persisted before they are acknowledged, because write-behind

@@ -18,6 +18,7 @@ import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.Effect.CallArbiter;
 import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
+import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.support.LongRun;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -33,9 +34,9 @@ import static org.awaitility.Awaitility.await;
 /** Tests that the arbiter must pass on every supported database. */
 abstract class ArbiterContract {
 
-    private static final CallArbiter READ = new CallArbiter(-1, null, Duration.ZERO);
+    static final CallArbiter READ = new CallArbiter(-1, null, Duration.ZERO);
 
-    private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
+    static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
 
     /**
      * The timeout for tests that are not about timing. Even connecting is slow on a busy

@@ -30,8 +30,6 @@ import static org.awaitility.Awaitility.await;
 /** Adds entities to a database that has the tables and the data of release 244d26c. */
 abstract class EntityMigrationContract {
 
-    private static final List<String> TABLES = List.of("PROCESSHUB_CHILD", "PROCESSHUB_STATE");
-
     abstract DataSource database();
 
     @Test
@@ -50,7 +48,7 @@ abstract class EntityMigrationContract {
             .rootCause()
             .isInstanceOf(HubStartException.class)
             .hasMessageContaining("has durable entities, but the database has no table PROCESSHUB_ENTITY"));
-        runScript(database, Dialect.of(database).entityScript());
+        runScript(database, "entity");
         withEntities.run((context) -> {
             ProcessHubTemplate hub = context.getBean(ProcessHubTemplate.class);
             assertChildrenAreIntact(hub);
@@ -62,26 +60,33 @@ abstract class EntityMigrationContract {
 
     /** The schema scripts have not changed since the release, whose dump is of H2. */
     private static void installRelease(DataSource database) {
-        JdbcTemplate jdbc = new JdbcTemplate(database);
-        JdbcTemplate dump = (Dialect.of(database) == Dialect.H2) ? jdbc : new JdbcTemplate(H2Databases.inMemory());
-        dump.execute("runscript from 'classpath:/released/durable-h2-244d26c.sql'");
-        if (dump == jdbc) {
-            return;
-        }
-        jdbc.execute("drop table if exists PROCESSHUB_CHILD, PROCESSHUB_STATE, PROCESSHUB_ENTITY");
-        runScript(database, Dialect.of(database).script());
-        for (String table : TABLES) {
-            dump.queryForList("select * from " + table)
-                .forEach(
-                        (row) -> jdbc.update("insert into " + table + " values (?" + ", ?".repeat(row.size() - 1) + ")",
-                                row.values().toArray()));
+        restore("244d26c", database, DurableTables.PREFIX, List.of("CHILD", "STATE"), () -> {
+            new JdbcTemplate(database)
+                .execute("drop table if exists PROCESSHUB_CHILD, PROCESSHUB_STATE, PROCESSHUB_ENTITY");
+            runScript(database, "schema");
+        });
+    }
+
+    /**
+     * The dump is of H2. Elsewhere, its rows go into tables with the released columns.
+     */
+    static void restore(String release, DataSource database, String prefix, List<String> tables, Runnable create) {
+        boolean direct = SchemaCheck.dialectOf(database).product().equals("H2") && prefix.equals(DurableTables.PREFIX);
+        JdbcTemplate dump = new JdbcTemplate(direct ? database : H2Databases.inMemory());
+        dump.execute("runscript from 'classpath:/released/durable-h2-" + release + ".sql'");
+        if (!direct) {
+            create.run();
+            tables.forEach((table) -> dump.queryForList("select * from PROCESSHUB_" + table)
+                .forEach((row) -> new JdbcTemplate(database).update("insert into " + prefix + table + " ("
+                        + String.join(", ", row.keySet()) + ") values (?" + ", ?".repeat(row.size() - 1) + ")",
+                        row.values().toArray())));
         }
     }
 
     /** Run a script as an operator would, including the comments that MySQL executes. */
-    private static void runScript(DataSource database, String name) {
+    private static void runScript(DataSource database, String part) {
         ResourceDatabasePopulator script = new ResourceDatabasePopulator(
-                new ClassPathResource(name, DurableTables.class));
+                new ClassPathResource(SchemaCheck.dialectOf(database).script(part), DurableTables.class));
         script.setBlockCommentStartDelimiter("/*-");
         script.execute(database);
     }

@@ -10,8 +10,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.sql.DataSource;
 
-import io.processhub.durability.DurableTables;
-import io.processhub.internal.protocol.Effect;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
@@ -67,14 +65,12 @@ class H2ArbiterTest extends ArbiterContract {
     @Test
     void requestsDuringOutageDoNotLeakConnections() {
         DataSource database = database();
-        DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.createForArbiter(database);
+        TABLES.createForArbiter(database);
         UnavailableDataSource away = new UnavailableDataSource(database);
-        JdbcArbiter arbiter = new JdbcArbiter(away, tables, "hub", Duration.ofMillis(20));
+        JdbcArbiter arbiter = new JdbcArbiter(away, TABLES, "hub", Duration.ofMillis(20));
         // A request can time out before it begins to connect.
         await().until(() -> {
-            assertThat(arbiter.ask(new Effect.CallArbiter(-1, null, Duration.ZERO)))
-                .failsWithin(Duration.ofSeconds(10));
+            assertThat(arbiter.ask(READ)).failsWithin(Duration.ofSeconds(10));
             return away.attempts.get() >= 5;
         });
         away.back.complete(null);
@@ -85,16 +81,14 @@ class H2ArbiterTest extends ArbiterContract {
     @Test
     void firstRequestAfterADatabaseRestartSucceeds() {
         DataSource database = database();
-        DurableTables tables = new DurableTables(DurableTables.PREFIX);
-        tables.createForArbiter(database);
-        JdbcArbiter arbiter = new JdbcArbiter(database, tables, "hub", TestApplications.LONG);
-        Effect.CallArbiter read = new Effect.CallArbiter(-1, null, Duration.ZERO);
-        assertThat(arbiter.ask(read)).succeedsWithin(TestApplications.LONG);
+        TABLES.createForArbiter(database);
+        JdbcArbiter arbiter = new JdbcArbiter(database, TABLES, "hub", TestApplications.LONG);
+        assertThat(arbiter.ask(READ)).succeedsWithin(TestApplications.LONG);
         assertThat(new JdbcTemplate(database).queryForList(
                 "select abort_session(session_id) from information_schema.sessions where session_id <> session_id()",
                 Boolean.class))
             .contains(true);
-        assertThat(arbiter.ask(read)).succeedsWithin(TestApplications.LONG);
+        assertThat(arbiter.ask(READ)).succeedsWithin(TestApplications.LONG);
         arbiter.release();
     }
 

@@ -200,12 +200,10 @@ abstract class JdbcEntityContract extends EntityStoreContract {
             .raiseEpochs(Map.of(keys.get(0), 5L, keys.get(1), 6L, keys.get(2), 4L, keys.get(3), 7L), 9);
         Map<ChildKey, Entry> changed = new HashMap<>(store.read(keys));
         changed.values().removeIf((entry) -> entry.epoch() == 5 && entry.version() == 1);
-        try (Connection connection = this.database.getConnection()) {
-            assertThat(raised).usingRecursiveComparison()
-                .isEqualTo(changed)
-                .isEqualTo((Dialect.of(connection) != Dialect.POSTGRESQL) ? Map.of() : Map.of(keys.get(1),
-                        new Entry(6, 9, content, Instant.EPOCH), keys.get(3), new Entry(7, 9, null, null)));
-        }
+        assertThat(raised).usingRecursiveComparison()
+            .isEqualTo(changed)
+            .isEqualTo(!SchemaCheck.dialectOf(this.database).product().equals("PostgreSQL") ? Map.of() : Map
+                .of(keys.get(1), new Entry(6, 9, content, Instant.EPOCH), keys.get(3), new Entry(7, 9, null, null)));
     }
 
     @Test

@@ -92,7 +92,7 @@ class MillionRowsTest {
             JdbcTemplate jdbc = new JdbcTemplate(database);
             TABLES.create(database);
             TABLES.createForTransactions(database);
-            if (Dialect.of(database) == Dialect.POSTGRESQL) {
+            if (SchemaCheck.dialectOf(database).product().equals("PostgreSQL")) {
                 // The reads of autovacuum would be counted too.
                 Stream.of("ENTITY", "STATE", "CHILD", "KEY", "MESSAGE")
                     .forEach((table) -> jdbc
@@ -115,8 +115,9 @@ class MillionRowsTest {
                         assertThat(most).as("%s, %s statistics, execution %d", name, statistics, i)
                             .isBetween(1L, name.equals("load a bucket") ? 6000L : 3000L);
                     }
-                    System.out.printf("%s, %s statistics, %s: %.1f ms, at most %d reads%n", Dialect.of(database),
-                            statistics, name, nanos / 1e6 / (EXECUTIONS - 100), most);
+                    System.out.printf("%s, %s statistics, %s: %.1f ms, at most %d reads%n",
+                            SchemaCheck.dialectOf(database).product(), statistics, name,
+                            nanos / 1e6 / (EXECUTIONS - 100), most);
                 });
                 jdbc.execute(analyze
                         + "PROCESSHUB_ENTITY, PROCESSHUB_STATE, PROCESSHUB_CHILD, PROCESSHUB_KEY, PROCESSHUB_MESSAGE");
@@ -213,7 +214,7 @@ class MillionRowsTest {
                 assertThat(entities.write(keys.stream().map((key) -> Write.between(key, saved, null)).toList()))
                     .hasSize(count);
             });
-            if (Dialect.of(database) == Dialect.POSTGRESQL) {
+            if (SchemaCheck.dialectOf(database).product().equals("PostgreSQL")) {
                 operations.put("activate and save " + count + " entities with keys",
                         () -> activateAndSave(entities, store, keys));
             }

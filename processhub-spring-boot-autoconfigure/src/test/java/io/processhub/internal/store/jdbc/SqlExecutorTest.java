@@ -14,6 +14,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.sql.DataSource;
 
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.support.H2Databases;
 import org.h2.jdbcx.JdbcConnectionPool;
@@ -90,8 +93,8 @@ class SqlExecutorTest {
                 }
 
             };
-            assertThat(new SqlExecutor(database, Duration.ofSeconds(30)).execute(SqlSession::dialect))
-                .isEqualTo(Dialect.H2);
+            assertThat(new SqlExecutor(database, Duration.ofSeconds(30)).execute(SqlSession::dialect).product())
+                .isEqualTo("H2");
         }
     }
 

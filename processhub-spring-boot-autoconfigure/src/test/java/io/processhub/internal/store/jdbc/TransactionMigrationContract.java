@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,7 +20,7 @@ import io.processhub.HubMessage;
 import io.processhub.ProcessHubException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.durability.DurableTables;
-import io.processhub.support.H2Databases;
+import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestCluster;
 import io.processhub.test.TestClock;
@@ -186,34 +187,21 @@ abstract class TransactionMigrationContract {
 
     /** Run the whole script; {@link DurableTables} would skip it the second time. */
     void migrate() {
-        Dialect dialect = Dialect.of(database());
+        Dialect dialect = SchemaCheck.dialectOf(database());
         DatabasePopulator script = ReflectionTestUtils.invokeMethod(new DurableTables(this.prefix), "populator",
-                dialect.transactionScript());
-        DatabasePopulatorUtils.execute((dialect == Dialect.H2) ? new H2ExclusiveScript(script) : script, database());
+                dialect, "transaction");
+        DatabasePopulatorUtils.execute(Objects.requireNonNullElse(dialect.exclusively(script), script), database());
     }
 
-    /**
-     * The dump is of H2. Elsewhere, its rows go into tables with the released columns.
-     */
     void installRelease(String tablePrefix) {
         this.prefix = tablePrefix;
-        JdbcTemplate jdbc = new JdbcTemplate(database());
-        JdbcTemplate dump = (Dialect.of(database()) == Dialect.H2 && tablePrefix.equals(DurableTables.PREFIX)) ? jdbc
-                : new JdbcTemplate(H2Databases.inMemory());
-        dump.execute("runscript from 'classpath:/released/durable-h2-932fd9df.sql'");
-        if (dump == jdbc) {
-            return;
-        }
-        jdbc.execute("create schema if not exists released");
-        dropTables();
-        new DurableTables(tablePrefix).create(database());
-        new DurableTables(tablePrefix).createForEntities(database());
-        for (String table : List.of("CHILD", "STATE", "ENTITY")) {
-            dump.queryForList("select * from PROCESSHUB_" + table)
-                .forEach((row) -> jdbc.update("insert into " + tablePrefix + table + " ("
-                        + String.join(", ", row.keySet()) + ") values (?" + ", ?".repeat(row.size() - 1) + ")",
-                        row.values().toArray()));
-        }
+        EntityMigrationContract.restore("932fd9df", database(), tablePrefix, List.of("CHILD", "STATE", "ENTITY"),
+                () -> {
+                    new JdbcTemplate(database()).execute("create schema if not exists released");
+                    dropTables();
+                    new DurableTables(tablePrefix).create(database());
+                    new DurableTables(tablePrefix).createForEntities(database());
+                });
     }
 
     @AfterEach

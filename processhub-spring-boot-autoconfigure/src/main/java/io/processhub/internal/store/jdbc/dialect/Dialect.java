@@ -1,0 +1,332 @@
+package io.processhub.internal.store.jdbc.dialect;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLSyntaxErrorException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+import javax.sql.DataSource;
+
+import io.processhub.internal.store.ConditionalEntityStore.Replace;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.DatabasePopulator;
+
+/**
+ * Everything that depends on the database product or its driver. To support another
+ * database, implement this interface, add its five {@link #script scripts}, and register
+ * it in {@link Dialects}. The default methods suit a database without special needs.
+ */
+public interface Dialect {
+
+    /**
+     * The names of a driver's classes, which may be absent.
+     *
+     * @param connection the type of its physical connections
+     * @param sessionId the connection's method that returns the server's ID of the
+     * session
+     * @param unpooled its {@code DataSource} that opens a new connection on each call
+     */
+    record Driver(String connection, @Nullable String sessionId, String unpooled) {
+    }
+
+    /**
+     * The queries for the sessions of a server.
+     *
+     * @param own selects the server, the user if sessions are private to it, and the
+     * session's ID
+     * @param all selects the ID of each session, and whether it is outside a transaction
+     * @param busy finds the session with an ID if the server is working for it
+     * @param inUse finds the session with an ID if a {@link Dialect#ping} would disturb
+     * it
+     * @param singleWriter whether a transaction on another server than the hub's cannot
+     * commit
+     */
+    record SessionQueries(String own, String all, String busy, @Nullable String inUse, boolean singleWriter) {
+    }
+
+    /** A configuration with which the hub would lose data, and how to correct it. */
+    record UnsafeSetting(String problem, String action) {
+    }
+
+    // The product and its drivers
+
+    /** Return the product name that the driver reports. */
+    String product();
+
+    List<Driver> drivers();
+
+    /** Return whether a vendor-specific SQL state or error code is of a kind. */
+    boolean reports(SqlFailure kind, String state, int code);
+
+    /** Return whether a JDBC URL names a database that ends with this JVM. */
+    default boolean isInMemory(String url) {
+        return false;
+    }
+
+    /**
+     * Return whether the connections of a JDBC URL select catalogs as others select
+     * schemas.
+     */
+    default boolean switchesCatalogs(String url) {
+        return false;
+    }
+
+    /** Return {@code false} if the database's encoding lacks some characters. */
+    default boolean storesUnicode(Connection connection) throws SQLException {
+        return true;
+    }
+
+    /** Return whether a query would begin a transaction whose settings are then fixed. */
+    default boolean queryBeginsTransaction(Connection physical) throws SQLException {
+        return false;
+    }
+
+    // Servers and sessions
+
+    /** Create a session on a connection in auto-commit mode. */
+    default SqlSession open(Connection connection, Duration timeout, SqlSession.CommitGuard guard) {
+        return new SqlSession(connection, this, timeout, guard);
+    }
+
+    /** Prepare a new connection that only the hub uses. */
+    default void configure(Connection connection) throws SQLException {
+        connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+    }
+
+    /** Return the SQL condition that the server is not a replica, which may lag. */
+    String isPrimary();
+
+    /**
+     * Return the query for an ID of this run of the server, the database's name, and
+     * {@link #isPrimary}.
+     */
+    String identityQuery();
+
+    /** Return the ID and the nodes of a cluster of writable servers, if there is one. */
+    default @Nullable String clusterOf(Connection connection) throws SQLException {
+        return null;
+    }
+
+    /**
+     * Return {@code null} if the database has no failover, so that its sessions need no
+     * checks.
+     */
+    @Nullable SessionQueries sessionQueries();
+
+    default boolean hasFailover() {
+        return sessionQueries() != null;
+    }
+
+    /** Reset the idle time of a session that another thread may be using. */
+    default void ping(Connection physical) throws SQLException {
+        // A timeout would also apply to the application's current statement.
+        boolean _ = physical.isValid(0);
+    }
+
+    /** Return what to append to the message about a timeout. */
+    default String timeoutHint() {
+        return "";
+    }
+
+    // The schema
+
+    /** Return the name of the folders with the scripts for Flyway and Liquibase. */
+    default String vendor() {
+        return product().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Return the name of a script in {@code io/processhub/durability}.
+     * @param part {@code schema}, {@code arbiter}, {@code member}, {@code entity} or
+     * {@code transaction}
+     */
+    default String script(String part) {
+        return part + "-" + vendor() + ".sql";
+    }
+
+    /**
+     * Return a way to run a script that adds columns, if that is unsafe beside other
+     * sessions.
+     */
+    default @Nullable DatabasePopulator exclusively(DatabasePopulator script) {
+        return null;
+    }
+
+    /** Restore the settings of a connection on which a script has failed. */
+    default void resetAfterFailure(Connection connection, String part) throws SQLException {
+    }
+
+    /** Return the query for the quoted name of the schema that has a table. */
+    Sql schemaOf(String table);
+
+    /**
+     * Return whether some tables exist, and the first has the column that is added last.
+     */
+    default boolean hasLastColumn(SqlSession session, List<String> tables) throws SQLException {
+        try {
+            // A new entity table may have the column before the other tables exist.
+            return !session.exists(new Sql("select written_at from " + String.join(", ", tables) + " where 1 = 0"));
+        }
+        catch (SQLSyntaxErrorException ex) {
+            return false;
+        }
+    }
+
+    /** Return the indexes of a table that contain {@code alarm_at}. */
+    List<?> findAlarmIndexes(JdbcTemplate jdbc, String table);
+
+    /** Return how an operator creates an index without blocking writes. */
+    default String createIndex() {
+        return "create index";
+    }
+
+    default @Nullable UnsafeSetting findUnsafeSetting(DataSource database) {
+        return null;
+    }
+
+    /** Log the settings that can make writes fail, or hide the data of a table. */
+    default void reportSettings(JdbcTemplate jdbc, String table) {
+    }
+
+    /** Log an error if a table treats different IDs as equal. */
+    default void reportCollation(JdbcTemplate jdbc, String table) {
+    }
+
+    // Statements for all tables
+
+    /** Return the SQL expression for the database's time, in milliseconds since 1970. */
+    String millis();
+
+    /** Return how many rows one statement handles. */
+    default int maxRows() {
+        return 100;
+    }
+
+    /** Return a reference to a table whose rows are looked up by their keys. */
+    default String byPrimaryKey(String table) {
+        return table;
+    }
+
+    /** Return the beginning of a statement that deletes rows by their keys. */
+    default Sql deleteFrom(String table) {
+        return new Sql("delete from " + table);
+    }
+
+    /** Return the prefix of a query that must not sort, whatever the statistics are. */
+    default String inIndexOrder() {
+        return "";
+    }
+
+    /**
+     * Return the prefix of a query that must only follow indexes, whatever the statistics
+     * are.
+     */
+    default String byIndex() {
+        return "";
+    }
+
+    /**
+     * Complete a query with the condition that the column {@code id} has one of some
+     * values.
+     */
+    default Sql whereIdIn(String select, List<String> ids) {
+        return new Sql(select + " where ").in("id", ids);
+    }
+
+    /**
+     * Return the suffix with which an insert skips a duplicate key instead of failing, if
+     * any.
+     */
+    default String skipDuplicates() {
+        return "";
+    }
+
+    /**
+     * Return the statement that inserts rows, or overwrites those with the same value in
+     * the first column.
+     */
+    Sql upsert(String table, List<String> columns, List<List<Object>> rows);
+
+    /**
+     * Return the statement that inserts each row, or replaces the row with the same key
+     * unless that row is newer.
+     * @param rows the values of each row, in column order
+     */
+    Sql replace(Columns columns, List<List<Object>> rows);
+
+    // Statements for entities
+
+    /** Replace the rows that meet their conditions, and return their number. */
+    default int replaceEntities(SqlSession session, EntityTable table, List<Replace> rows) throws SQLException {
+        int count = 0;
+        for (Replace row : rows) {
+            count += table.replace(session, row);
+        }
+        return count;
+    }
+
+    /** Return the statements that save round trips, if the database has them. */
+    default @Nullable CombinedStatements combinedStatements() {
+        return null;
+    }
+
+    /**
+     * Return the expression of the index that lists all hubs' keys, if the primary key
+     * has another order.
+     */
+    default @Nullable String listIndex() {
+        return null;
+    }
+
+    /**
+     * Return a text that follows all keys with a prefix. Other keys may precede it too.
+     */
+    default String afterPrefix(String prefix) {
+        return prefix + Character.toString(Character.MAX_CODE_POINT).repeat(2);
+    }
+
+    /**
+     * Return a reference to the entity table for a query that must follow its alarm
+     * index.
+     */
+    default String byAlarmIndex(SqlSession session, String table) throws SQLException {
+        return table;
+    }
+
+    /**
+     * Return whether a query sorts only its page if an index has the first column of its
+     * order.
+     */
+    default boolean sortsIncrementally() {
+        return false;
+    }
+
+    // Statements for messages
+
+    /** Create the queries of one store. */
+    default InboxQueries inboxQueries(String table) {
+        return new InboxQueries();
+    }
+
+    /**
+     * Execute an {@link #upsert} of messages, and return whether one may have kept the
+     * sequence number of its predecessor.
+     */
+    default boolean upsertMessages(SqlSession session, Sql upsert, int rows) throws SQLException {
+        session.update(upsert);
+        return true;
+    }
+
+    /**
+     * Return whether deleting a missing row can lock a gap at the default isolation
+     * level.
+     */
+    default boolean locksGaps() {
+        return false;
+    }
+
+}

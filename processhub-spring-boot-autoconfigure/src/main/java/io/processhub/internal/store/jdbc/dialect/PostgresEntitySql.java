@@ -1,0 +1,181 @@
+package io.processhub.internal.store.jdbc.dialect;
+
+import java.sql.Types;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.store.ConditionalEntityStore.Expected;
+import io.processhub.internal.store.ConditionalEntityStore.Replace;
+import io.processhub.internal.store.StateEnvelope.Receipt;
+import io.processhub.internal.store.TransactionalStore.KeyId;
+import io.processhub.runtime.EntityStore.Entry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * PostgreSQL's statements for the entity table. Those for many rows take each column as
+ * an array, so that one prepared statement serves every number of rows.
+ */
+final class PostgresEntitySql implements CombinedStatements {
+
+    static final PostgresEntitySql INSTANCE = new PostgresEntitySql();
+
+    private static final Set<String> NUMERIC = Set.of("sent_at", "due_at", "attempts", "ready_at", "poll_at",
+            "retry_at");
+
+    /**
+     * With "is true", this stays a filter. A join could change the order in which
+     * messages are inserted.
+     */
+    private static final String IF_WRITTEN = " where (child_key in (select child_key from written)) is true";
+
+    private PostgresEntitySql() {
+    }
+
+    /**
+     * The comparison of the keys leaves another entity's row alone if the column ignores
+     * case.
+     */
+    @Override
+    public Sql raiseEpochs(EntityTable table, List<ChildKey> keys, Map<ChildKey, Long> epochs, long version) {
+        Object ids = keys.stream().map(ChildKey::value).toArray(String[]::new);
+        return new Sql(PostgresDialect.CACHED_PLAN).add("insert into " + table.name()
+                + " as e (hub_id, child_key, epoch, version) select ?, child_key, epoch, ?"
+                + " from unnest(?::text[], ?::bigint[]) s (child_key, epoch) on conflict (hub_id, child_key)"
+                + " do update set epoch = excluded.epoch, version = excluded.version where e.epoch < excluded.epoch"
+                + " and e.child_key::text = excluded.child_key::text collate \"C\" returning " + EntityTable.COLUMNS,
+                table.hubId(), version, ids, numbers(keys, epochs::get));
+    }
+
+    @Override
+    public Sql replaceOrRollBack(EntityTable table, Replace row) {
+        Entry entry = row.entry();
+        return onRow(table, row.key())
+            .add("epoch = ?, version = ?, content = ?, alarm_at = ?, written_at = coalesce(?, e.written_at) where ",
+                    entry.epoch(), entry.version(), EntityTable.content(entry), EntityTable.alarm(entry),
+                    Sql.nullable((row.writtenAt() != 0) ? row.writtenAt() : null, Types.BIGINT))
+            .add(meets(row.expected()))
+            .add(" returning version");
+    }
+
+    @Override
+    public Sql lockOrRollBack(EntityTable table, ChildKey key, Expected expected) {
+        return onRow(table, key).add("epoch = e.epoch where not ").add(meets(expected)).add(" returning version");
+    }
+
+    /**
+     * Begin a statement that always finds its row through the primary key. An update
+     * would keep the sequential scan that was planned for a small table. A missing row is
+     * inserted empty, so the transaction must be rolled back if the condition fails.
+     */
+    private static Sql onRow(EntityTable table, ChildKey key) {
+        return new Sql("insert into " + table.name() + " as e (hub_id, child_key, epoch, version) values (?, ?, 0, 0)"
+                + " on conflict (hub_id, child_key) do update set ", table.hubId(), key.value());
+    }
+
+    private static Sql meets(Expected expected) {
+        return new Sql("(e.epoch = ? and e.version between ? and ?)", expected.epoch(), expected.minVersion(),
+                expected.maxVersion());
+    }
+
+    static Sql replace(EntityTable table, List<Replace> rows) {
+        return new Sql(PostgresDialect.CACHED_PLAN).add(upsert(table, rows, new Sql("")));
+    }
+
+    @Override
+    public Sql replaceWithAttachments(EntityTable table, List<Replace> rows, Keys keys, Messages messages) {
+        Sql sql = new Sql(PostgresDialect.CACHED_PLAN + "with ");
+        Sql condition = new Sql("");
+        if (!messages.consumed().isEmpty()) {
+            sql.add("held as (select child_key, slot from unnest(?::text[], ?::text[], ?::text[], ?::text[]) c (child_key, slot, id, status), lateral (select from "
+                    + messages.table()
+                    + " m where m.slot = c.slot and m.id = c.id and m.status = c.status for update) found), ",
+                    Sql.textColumns(messages.consumed()));
+            condition.add(" where (select count(distinct slot) from held) = ?", messages.consumed().size());
+        }
+        sql.add("written as (").add(upsert(table, rows, condition)).add(" returning e.child_key)");
+        if (!keys.receipts().isEmpty()) {
+            sql.add(insertKeys(keys, table.hubId()));
+        }
+        if (!messages.consumed().isEmpty()) {
+            sql.add(", consumed as (delete from " + messages.table() + " where slot = any(array(select slot from held"
+                    + IF_WRITTEN + ")))");
+        }
+        if (!messages.sent().isEmpty()) {
+            sql.add(insertMessages(messages));
+        }
+        return sql.add(" select count(*) from written");
+    }
+
+    private static Sql insertMessages(Messages messages) {
+        String columns = String.join(", ", messages.columns());
+        String arrays = messages.columns()
+            .stream()
+            .map((column) -> NUMERIC.contains(column) ? "?::text[]::bigint[]" : "?::text[]")
+            .collect(Collectors.joining(", "));
+        return new Sql(
+                ", sent as (insert into " + messages.table() + " (" + columns + ") select " + columns
+                        + " from unnest(?::text[], " + arrays + ") n (child_key, " + columns + ")" + IF_WRITTEN + ")",
+                Sql.textColumns(messages.sent()));
+    }
+
+    private static Sql insertKeys(Keys keyTable, String hubId) {
+        Map<KeyId, Receipt> keys = keyTable.receipts();
+        List<Receipt> receipts = List.copyOf(keys.values());
+        return new Sql(
+                ", keyed as (insert into " + keyTable.table()
+                        + " (id, hub_id, arguments, reply, received_at) select id, ?, arguments, reply, received_at",
+                hubId)
+            .add(" from unnest(?::text[], ?::text[], ?::bigint[], ?::bytea[], ?::bigint[])",
+                    keys.keySet().stream().map((key) -> key.row().value()).toArray(String[]::new),
+                    keys.keySet().stream().map(keyTable.id()).toArray(String[]::new),
+                    numbers(receipts, Receipt::arguments),
+                    receipts.stream().map((receipt) -> receipt.reply()).toArray(byte[][]::new),
+                    numbers(receipts, Receipt::receivedAt))
+            .add(" k (child_key, id, arguments, reply, received_at)" + IF_WRITTEN
+                    + " on conflict (id) do update set arguments = excluded.arguments, reply = excluded.reply,"
+                    + " received_at = excluded.received_at)");
+    }
+
+    /**
+     * Build an upsert that never inserts, because it selects only rows that it has
+     * locked. Unlike an update with a join, it looks up each row by its key whatever the
+     * table's statistics are. A table from before the column of the write time existed
+     * gets none.
+     */
+    private static Sql upsert(EntityTable table, List<Replace> rows, Sql condition) {
+        boolean timed = rows.stream().anyMatch((row) -> row.writtenAt() != 0);
+        String columns = EntityTable.COLUMNS + (timed ? ", written_at" : "");
+        return new Sql("insert into " + table.name() + " as e (" + columns + ") select " + columns)
+            .add(" from unnest(?::text[], ?::bytea[]",
+                    rows.stream().map((row) -> row.key().value()).toArray(String[]::new),
+                    rows.stream().map((row) -> row.entry().content()).toArray(byte[][]::new))
+            .add(", ?::bigint[]".repeat(7), numbers(rows, (row) -> row.entry().epoch()),
+                    numbers(rows, (row) -> row.entry().version()),
+                    numbers(rows, (row) -> (row.entry().alarm() != null) ? row.entry().alarm().toEpochMilli() : null),
+                    numbers(rows, (row) -> (row.writtenAt() != 0) ? row.writtenAt() : null),
+                    numbers(rows, (row) -> row.expected().epoch()), numbers(rows, (row) -> row.expected().minVersion()),
+                    numbers(rows, (row) -> row.expected().maxVersion()))
+            .add(") s (child_key, content, epoch, version, alarm_at, written_at, old_epoch, min_version, max_version),"
+                    + " lateral (select hub_id from " + table.name()
+                    + " t where t.hub_id = ? and t.child_key = s.child_key"
+                    + " and t.epoch = s.old_epoch and t.version between s.min_version and s.max_version"
+                    + " for no key update) matched", table.hubId())
+            .add(condition)
+            .add(" on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
+                    + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at")
+            .add(timed ? ", written_at = coalesce(excluded.written_at, e.written_at)" : "");
+    }
+
+    private static <T> Object numbers(List<T> rows, Function<T, @Nullable Long> column) {
+        @Nullable Long[] values = new Long[rows.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = column.apply(rows.get(i));
+        }
+        return values;
+    }
+
+}

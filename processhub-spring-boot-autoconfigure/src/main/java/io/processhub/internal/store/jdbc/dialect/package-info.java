@@ -1,0 +1,9 @@
+/**
+ * Statements, and everything about them that depends on the database or its driver. Other
+ * packages use only {@link io.processhub.internal.store.jdbc.dialect.Dialect}, which also
+ * describes how to add a database.
+ */
+@NullMarked
+package io.processhub.internal.store.jdbc.dialect;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,185 @@
+package io.processhub.internal.store.jdbc.reserve;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+
+import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits how many connections of one pool background work holds. Thread-safe.
+ * <p>
+ * All types share half of the pool. Beyond that, and up to four fifths, each type can
+ * still get its first connection, and nested connections for one task. One task can
+ * always nest, because tasks that all need a second connection would otherwise deadlock.
+ */
+final class ConnectionBudget {
+
+    /**
+     * The pool does not report every returned connection, so waiting threads take turns
+     * to check.
+     */
+    private static final long POLL_INTERVAL = Duration.ofMillis(5).toNanos();
+
+    private static final int MAX_POLL_FACTOR = 20;
+
+    /**
+     * A wait of this length shows that a type runs more tasks than its share can serve.
+     */
+    private static final long LONG_WAIT = Duration.ofMillis(50).toNanos();
+
+    /**
+     * How long a type stays exhausted after a futile wait. Its next task may need no
+     * connection.
+     */
+    private static final long PAUSE = Duration.ofSeconds(1).toNanos();
+
+    private final IntSupplier poolSize;
+
+    private final List<Permit> held = new ArrayList<>();
+
+    private final Set<Permit> waiting = new LinkedHashSet<>();
+
+    private final Map<String, Long> deniedAt = new HashMap<>();
+
+    /** The right to hold one connection. */
+    static final class Permit {
+
+        private final BackgroundScope work;
+
+        private final long requestedAt = Time.nanos();
+
+        private final CountDownLatch granted = new CountDownLatch(1);
+
+        private boolean nested;
+
+        private boolean fromReserve;
+
+        private volatile BooleanSupplier returned = () -> false;
+
+        private Permit(BackgroundScope work) {
+            this.work = work;
+        }
+
+        /** End this permit as soon as a condition holds. */
+        void endWhen(BooleanSupplier returned) {
+            this.returned = returned;
+        }
+
+    }
+
+    ConnectionBudget(IntSupplier poolSize) {
+        this.poolSize = poolSize;
+    }
+
+    /**
+     * Wait for a permit, and return {@code null} if there is none by the given
+     * {@link Time#nanos()}.
+     */
+    @Nullable Permit acquire(BackgroundScope work, long end) throws InterruptedException {
+        Permit permit = new Permit(work);
+        work.setWaiting(true);
+        try {
+            int queued = enqueue(permit);
+            while (!permit.granted.await(
+                    Math.min(end - Time.nanos(), POLL_INTERVAL * Math.min(queued, MAX_POLL_FACTOR)),
+                    TimeUnit.NANOSECONDS)) {
+                if (Time.hasPassed(end)) {
+                    return withdraw(permit) ? null : permit;
+                }
+                queued = update();
+            }
+            return permit;
+        }
+        catch (InterruptedException ex) {
+            release(permit);
+            throw ex;
+        }
+        finally {
+            work.setWaiting(false);
+        }
+    }
+
+    private synchronized int enqueue(Permit permit) {
+        this.waiting.add(permit);
+        return update();
+    }
+
+    private synchronized boolean withdraw(Permit permit) {
+        this.deniedAt.put(permit.work.type(), Time.nanos());
+        return this.waiting.remove(permit);
+    }
+
+    synchronized void release(Permit permit) {
+        this.waiting.remove(permit);
+        this.held.remove(permit);
+        update();
+    }
+
+    /** Release the permit that a task has acquired last. */
+    synchronized void releaseLatest(BackgroundScope work) {
+        this.held.reversed().stream().filter((permit) -> permit.work == work).findFirst().ifPresent(this.held::remove);
+    }
+
+    /**
+     * Pass the permits of returned connections on, and return how many threads still
+     * wait.
+     */
+    synchronized int update() {
+        this.held.removeIf((permit) -> permit.work.isClosed() || permit.returned.getAsBoolean());
+        for (Iterator<Permit> queue = this.waiting.iterator(); queue.hasNext();) {
+            Permit permit = queue.next();
+            permit.nested = this.held.stream().anyMatch((other) -> other.work == permit.work);
+            if (permit.nested ? mayNest(permit.work) : hasRoom(permit.work.type())) {
+                queue.remove();
+                this.held.add(permit);
+                permit.granted.countDown();
+            }
+        }
+        return this.waiting.size();
+    }
+
+    private boolean hasRoom(String type) {
+        return fits(this.held.stream().noneMatch((other) -> other.work.type().equals(type)));
+    }
+
+    private boolean mayNest(BackgroundScope work) {
+        List<Permit> others = this.held.stream().filter((other) -> other.nested && other.work != work).toList();
+        return others.isEmpty() || fits(others.stream().noneMatch((other) -> other.work.type().equals(work.type())));
+    }
+
+    private boolean fits(boolean firstOfType) {
+        int size = this.poolSize.getAsInt();
+        return this.held.size() < Math.max(1, firstOfType ? size * 4 / 5 : size / 2);
+    }
+
+    /**
+     * Return whether a permit may take one of the given number of reserve connections.
+     */
+    synchronized boolean claimReserve(Permit permit, int connections) {
+        update();
+        permit.fromReserve |= this.held.stream().filter((other) -> other.fromReserve).count() < connections;
+        return permit.fromReserve;
+    }
+
+    /** Return whether more tasks of a type would only wait. */
+    synchronized boolean isExhausted(String type) {
+        update();
+        long now = Time.nanos();
+        this.deniedAt.entrySet().removeIf((denial) -> now - denial.getValue() > PAUSE || hasRoom(denial.getKey()));
+        return this.deniedAt.containsKey(type) || this.waiting.stream()
+            .anyMatch((permit) -> permit.work.type().equals(type) && now - permit.requestedAt > LONG_WAIT);
+    }
+
+}
