@@ -7,7 +7,6 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Timer;
 import java.util.UUID;
@@ -15,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -37,44 +35,19 @@ final class RuleBreakers {
     private RuleBreakers() {
     }
 
-    static final class PointsDown {
-
-        String hub(HubSettings settings) {
-            return settings.hubId();
-        }
-
+    record PointsDown(HubSettings settings) {
     }
 
-    static final class KnowsSpring {
-
-        String name(ApplicationContext context) {
-            return context.getApplicationName();
-        }
-
+    record KnowsSpring(ApplicationContext context) {
     }
 
-    static final class KnowsHazelcast {
-
-        String name(HazelcastInstance hazelcast) {
-            return hazelcast.getName();
-        }
-
+    record KnowsHazelcast(HazelcastInstance hazelcast) {
     }
 
-    static final class UsesHazelcastInternals {
-
-        boolean isRunning(Node node) {
-            return node.isRunning();
-        }
-
+    record UsesHazelcastInternals(Node node) {
     }
 
-    static final class KnowsJackson {
-
-        String text(JsonNode node) {
-            return node.toString();
-        }
-
+    record KnowsJackson(JsonNode node) {
     }
 
     static final class Logs {
@@ -96,36 +69,16 @@ final class RuleBreakers {
 
     }
 
-    static final class Locks {
-
-        Lock lock() {
-            return new ReentrantLock();
-        }
-
+    record Locks(ReentrantLock lock) {
     }
 
-    static final class CountsAtomically {
-
-        long count(AtomicLong count) {
-            return count.incrementAndGet();
-        }
-
+    record CountsAtomically(AtomicLong count) {
     }
 
-    static final class Waits {
-
-        void await(Semaphore semaphore) throws InterruptedException {
-            semaphore.acquire();
-        }
-
+    record Waits(Semaphore semaphore) {
     }
 
-    static final class SharesAMap {
-
-        Map<String, String> map() {
-            return new ConcurrentHashMap<>();
-        }
-
+    record SharesAMap(ConcurrentHashMap<String, String> map) {
     }
 
     static final class SynchronizesMethods {
@@ -145,28 +98,13 @@ final class RuleBreakers {
 
     }
 
-    static final class HasAClock {
-
-        Instant now(Clock clock) {
-            return clock.instant();
-        }
-
+    record HasAClock(Clock clock) {
     }
 
-    static final class HasDice {
-
-        int roll(Random random) {
-            return random.nextInt();
-        }
-
+    record HasDice(Random random) {
     }
 
-    static final class HasDiceOfItsThread {
-
-        int roll() {
-            return ThreadLocalRandom.current().nextInt();
-        }
-
+    record HasDiceOfItsThread(ThreadLocalRandom random) {
     }
 
     static final class AsksForTheInstant {

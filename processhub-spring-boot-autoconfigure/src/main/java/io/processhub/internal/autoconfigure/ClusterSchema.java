@@ -2,7 +2,6 @@ package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,10 +40,13 @@ record ClusterSchema(DataSource database, DurableTables tables) {
      * return its URL.
      */
     String awaitDatabase() {
-        try (StartupWait wait = StartupWait.begin("for the database (up to 30 s)");
-                Connection connection = ServerSessions.connect(this.database, CONNECT_TIMEOUT, Duration.ofSeconds(1),
-                        (ex) -> SqlFailure.STARTING.matches(ex) && !wait.isInterrupted())) {
-            return String.valueOf(connection.getMetaData().getURL());
+        try (StartupWait wait = StartupWait.begin("for the database (up to 30 s)")) {
+            return ServerSessions.connect(this.database, CONNECT_TIMEOUT, Duration.ofSeconds(1),
+                    (ex) -> SqlFailure.STARTING.matches(ex) && !wait.isInterrupted(), (connection) -> {
+                        try (connection) {
+                            return String.valueOf(connection.getMetaData().getURL());
+                        }
+                    });
         }
         catch (SQLException ex) {
             throw new HubStartException(

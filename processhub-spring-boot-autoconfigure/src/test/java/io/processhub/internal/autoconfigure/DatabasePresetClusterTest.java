@@ -2,6 +2,11 @@ package io.processhub.internal.autoconfigure;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import javax.sql.DataSource;
 
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.hub.HubParts;
@@ -24,6 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.BadSqlGrammarException;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,6 +49,23 @@ class DatabasePresetClusterTest {
             .hasMessageContainingAll("PROCESSHUB_MEMBER", "PROCESSHUB_MESSAGE")
             .isInstanceOfSatisfying(HubStartException.class,
                     (ex) -> assertThat(ex.action()).contains("io/processhub/schema/h2/R__processhub.sql"));
+    }
+
+    @Test
+    void lazyDataSourceIsAwaitedToo() {
+        AtomicInteger attempts = new AtomicInteger();
+        DataSource starting = new DriverManagerDataSource("jdbc:h2:mem:late") {
+            @Override
+            public Connection getConnection() throws SQLException {
+                if (attempts.incrementAndGet() <= 3) {
+                    throw new SQLException("Connection refused", "08001");
+                }
+                return super.getConnection();
+            }
+        };
+
+        assertThat(new ClusterSchema(new LazyConnectionDataSourceProxy(starting), null).awaitDatabase())
+            .isEqualTo("jdbc:h2:mem:late");
     }
 
     @ParameterizedTest

@@ -16,9 +16,14 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.init.DatabasePopulator;
 
 /**
- * Everything that depends on the database product or its driver. To support another
+ * What differs between the database products and their drivers. To support another
  * database, implement this interface, add its five {@link #script scripts}, and register
- * it in {@link Dialects}. The default methods suit a database without special needs.
+ * it in {@link Dialects}. {@code SchemaScriptTest} generates the scripts for migration
+ * tools. The default methods suit a database without special needs.
+ * <p>
+ * The stores expect {@code LIMIT}, {@code LEFT}, {@code CHAR_LENGTH}, multi-row
+ * {@code VALUES}, {@code NOWAIT}, {@code SKIP LOCKED} and a {@code SELECT} without a
+ * table. A database that lacks one of them also needs a new method here.
  */
 public interface Dialect {
 

@@ -1,7 +1,8 @@
 /**
  * Statements, and everything about them that depends on the database or its driver. Other
- * packages use only {@link io.processhub.internal.store.jdbc.dialect.Dialect}, which also
- * describes how to add a database.
+ * packages name no vendor, and use
+ * {@link io.processhub.internal.store.jdbc.dialect.Dialect}, which also describes how to
+ * add a database.
  */
 @NullMarked
 package io.processhub.internal.store.jdbc.dialect;

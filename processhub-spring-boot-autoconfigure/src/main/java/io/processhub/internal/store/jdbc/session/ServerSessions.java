@@ -119,13 +119,14 @@ public final class ServerSessions {
 
     /**
      * Obtain a connection, and retry the failures that are temporary until the timeout.
+     * @param firstUse is retried too, because a lazy connection is opened only then
      */
-    public static Connection connect(DataSource database, Duration timeout, Duration pause,
-            Predicate<SQLException> temporary) throws SQLException {
+    public static <T> T connect(DataSource database, Duration timeout, Duration pause,
+            Predicate<SQLException> temporary, FirstUse<T> firstUse) throws SQLException {
         long end = Time.after(timeout);
         while (true) {
             try {
-                return database.getConnection();
+                return firstUse.apply(database.getConnection());
             }
             catch (SQLException ex) {
                 if (!temporary.test(ex) || Time.hasPassed(end)) {
@@ -134,6 +135,13 @@ public final class ServerSessions {
             }
             LockSupport.parkNanos(pause.toNanos());
         }
+    }
+
+    /** Takes over a new connection, which it must close if it throws. */
+    public interface FirstUse<T> {
+
+        T apply(Connection connection) throws SQLException;
+
     }
 
     /** Read one row on a driver's connection, without beginning a transaction. */

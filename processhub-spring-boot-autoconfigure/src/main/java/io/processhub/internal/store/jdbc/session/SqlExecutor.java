@@ -219,7 +219,8 @@ public final class SqlExecutor {
         try {
             // Leave time for the work, or for reporting the cause.
             return ServerSessions.connect(this.database, this.limit.dividedBy(2), CONNECT_PAUSE,
-                    (ex) -> SqlFailure.SUSPENDED.matches(ex) && !Thread.currentThread().isInterrupted());
+                    (ex) -> SqlFailure.SUSPENDED.matches(ex) && !Thread.currentThread().isInterrupted(),
+                    (connection) -> connection);
         }
         catch (SQLException ex) {
             SQLException failure = new SQLException("no connection from " + poolName() + ": " + describe(ex));
