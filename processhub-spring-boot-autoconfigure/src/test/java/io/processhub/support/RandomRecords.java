@@ -110,7 +110,7 @@ public final class RandomRecords {
             case 5 -> new RegistryCommand.Complete(child, member(), claimEpoch(current), 1 + this.random.nextInt(5),
                     Ending.COMPLETED);
             case 6 -> new RegistryCommand.Promote(child, epoch(current), gone(), member(), this.random.nextInt(10));
-            case 7 -> new RegistryCommand.Withdraw(child, 6 + this.random.nextInt(2), 1 + this.random.nextInt(5));
+            case 7 -> new RegistryCommand.Withdraw(child, 6 + this.random.nextInt(2), 1 + this.random.nextInt(5), null);
             case 8 -> new RegistryCommand.ChangeSpec(spec(key), this.random.nextInt(5));
             case 9 -> new RegistryCommand.SetPaused(child, 6 + this.random.nextInt(2), this.random.nextBoolean(),
                     this.random.nextInt(5));

@@ -324,11 +324,6 @@ public sealed interface CoordinatorInput {
      */
     record Drain(boolean stays) implements CoordinatorInput {
 
-        /** Create a request to leave as soon as the children are handed over. */
-        public Drain() {
-            this(false);
-        }
-
     }
 
     /**

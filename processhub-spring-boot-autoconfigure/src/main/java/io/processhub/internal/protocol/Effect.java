@@ -169,13 +169,6 @@ public sealed interface Effect {
      */
     record StopChild(ChildKey key, long epoch, int incarnation, boolean orderly) implements Effect {
 
-        /**
-         * Create a request to stop a child instance without letting it finish its I/O.
-         */
-        public StopChild(ChildKey key, long epoch, int incarnation) {
-            this(key, epoch, incarnation, false);
-        }
-
     }
 
     /**

@@ -71,17 +71,12 @@ public sealed interface Message
     record StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops, boolean awaitBuilt,
             boolean unlessStopped, long paceMillis) implements Message {
 
-        public StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops, boolean awaitBuilt,
-                boolean unlessStopped) {
-            this(replyTo, request, specs, hops, awaitBuilt, unlessStopped, 0);
-        }
-
         public StartChildren {
             specs = List.copyOf(specs);
         }
 
         public StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops) {
-            this(replyTo, request, specs, hops, false, false);
+            this(replyTo, request, specs, hops, false, false, 0);
         }
 
         /** Return a copy of this request for forwarding some of its children. */

@@ -282,10 +282,6 @@ public sealed interface RegistryCommand {
      */
     record Remove(ChildKey key, long now, @Nullable Ending ending) implements RegistryCommand {
 
-        public Remove(ChildKey key, long now) {
-            this(key, now, null);
-        }
-
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
             return (current == null || current.isRemoved()) ? current
@@ -304,10 +300,6 @@ public sealed interface RegistryCommand {
      * @param ending the reason, or {@code null} in commands from versions that store none
      */
     record Withdraw(ChildKey key, long startId, long now, @Nullable Ending ending) implements RegistryCommand {
-
-        public Withdraw(ChildKey key, long startId, long now) {
-            this(key, startId, now, null);
-        }
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
@@ -389,7 +381,7 @@ public sealed interface RegistryCommand {
             if (current == null || current.epoch() != this.epoch || current.version() != this.version) {
                 return current;
             }
-            return (current.isSettled()) ? null : current;
+            return current.isSettled() ? null : current;
         }
 
     }

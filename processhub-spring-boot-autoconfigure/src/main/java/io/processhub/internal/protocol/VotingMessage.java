@@ -205,10 +205,6 @@ public sealed interface VotingMessage extends Message {
      */
     record Grant(ChildKey key, long epoch, @Nullable MemberId holder, @Nullable MemberId releasedBy) {
 
-        public Grant(ChildKey key, long epoch, @Nullable MemberId holder) {
-            this(key, epoch, holder, null);
-        }
-
     }
 
     /**

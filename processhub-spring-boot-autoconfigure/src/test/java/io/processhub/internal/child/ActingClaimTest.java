@@ -133,7 +133,7 @@ class ActingClaimTest {
     void stopDoesNotWaitForState() {
         this.store.hold();
         this.supervisor.start(new Effect.StartChild(SPEC, claim(1, Role.ACTIVE), START_ID));
-        this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1));
+        this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1, false));
         awaitEnd();
     }
 
@@ -292,7 +292,7 @@ class ActingClaimTest {
         await().until(() -> this.store.opens() > 0);
         follow(2, Role.PASSIVE);
         follow(3, Role.ACTIVE);
-        this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1));
+        this.supervisor.stop(new Effect.StopChild(SPEC.key(), 1, 1, false));
         awaitEnd();
     }
 

@@ -19,7 +19,7 @@ class FencedChildTest {
     @Test
     void fencedChildIsRestartedUnderTheSameClaim() {
         this.one.receive(new CoordinatorInput.ChildFenced(KEY, 10, 1));
-        assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1));
+        assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1, false));
         assertThat(this.one.take(Effect.StartChild.class)).as("before the old incarnation has exited").isEmpty();
         this.one.receive(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
         assertThat(this.one.take(Effect.StartChild.class)).singleElement()

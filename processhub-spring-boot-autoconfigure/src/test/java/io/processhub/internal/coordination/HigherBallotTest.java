@@ -70,7 +70,7 @@ class HigherBallotTest {
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.receive(new VotingMessage.Propose(B.node(), voterSet(LATER), false));
         one.takeAll();
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         assertThat(one.take(Effect.Drained.class)).hasSize(1);
     }
 

@@ -46,7 +46,7 @@ class HotSwapDrainTest {
     @MethodSource("faults")
     void stateIsHandedOverEvenIfTheNewOwnerIsNotPrepared(BiConsumer<CoordinatorHarness, ChildKey> fault) {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(new HotSwap(true)), 1);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         assertThat(one.sent(B, Message.PrepareChildren.class)).hasSize(1);
         one.takeAll();
         fault.accept(one, KEY);
@@ -60,7 +60,7 @@ class HotSwapDrainTest {
     @Test
     void childMovesWithoutStateAndWarnsIfTheExportFails() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(new HotSwap(true)), 1);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         one.receive(new Message.ChildrenPrepared(B.id(), List.of(KEY), Map.of()));
         Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
         one.receive(
@@ -77,7 +77,7 @@ class HotSwapDrainTest {
     void drainWaitsOnlyOnceForAnUnresponsiveNewOwner() {
         int children = 1000;
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(new HotSwap(true)), children);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         one.tickAfter(Duration.ofSeconds(10));
         int frozen = 0;
         for (List<Effect.FreezeChild> some = one.take(Effect.FreezeChild.class); !some.isEmpty(); some = one

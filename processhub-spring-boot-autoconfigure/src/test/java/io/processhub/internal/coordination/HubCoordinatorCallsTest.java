@@ -74,9 +74,9 @@ class HubCoordinatorCallsTest {
     void startForAnotherOwnerIsForwardedInOneMessage() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 1000, A, B);
-        one.receive(new Message.StartChildren("node-z", 5, ofB, 0, true, true));
+        one.receive(new Message.StartChildren("node-z", 5, ofB, 0, true, true, 0));
         assertThat(one.sent(B, Message.StartChildren.class))
-            .containsExactly(new Message.StartChildren("node-z", 5, ofB, 1, true, true));
+            .containsExactly(new Message.StartChildren("node-z", 5, ofB, 1, true, true, 0));
         assertThat(one.take(Effect.CallMap.class)).isEmpty();
     }
 

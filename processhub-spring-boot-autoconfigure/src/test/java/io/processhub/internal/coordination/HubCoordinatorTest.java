@@ -222,7 +222,7 @@ class HubCoordinatorTest {
     @Test
     void aDrainEndsWhenEverythingIsHandedOver() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(), 500);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         assertThat(one.sent(B, Message.Hello.class)).singleElement()
             .satisfies((hello) -> assertThat(hello.member().isUp()).isFalse());
         assertThat(one.take(Effect.Drained.class)).isEmpty();
@@ -238,7 +238,7 @@ class HubCoordinatorTest {
     @Test
     void drainCompletesDespiteAStuckChildButTheMemberLeavesOnlyAfterItExits() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.withB(), 1);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         Effect.StopChild stop = one.take(Effect.StopChild.class).getFirst();
         assertThat(one.take(Effect.Drained.class)).as("the child may still exit in time").isEmpty();
         one.receive(new CoordinatorInput.ChildStuck(stop.key(), stop.epoch(), stop.incarnation(), "its stack"));
@@ -259,7 +259,7 @@ class HubCoordinatorTest {
     @Test
     void aDrainOfTheLastMemberFreesTheClaims() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 10);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         one.endStopped();
         assertThat(one.completeMapCalls().getFirst().commands()).hasSize(10)
             .contains(new RegistryCommand.Transfer(CHILD.key(), A.id(), 10, null, 0));

@@ -209,7 +209,7 @@ class SlowMovesTest {
         one.nodes(A);
         CoordinatorHarness.running(one, 2400);
         one.join(B);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         List<ChildKey> first = one.endStopped().stream().map(Effect.StopChild::key).toList();
         one.receive(new Message.Arrived(B.id(), first));
         one.completeMapCalls();
@@ -233,7 +233,7 @@ class SlowMovesTest {
         one.nodes(A);
         CoordinatorHarness.running(one, 600);
         one.join(B);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         List<ChildKey> first = prepareRequests(one);
         one.receive(new Message.ChildrenPrepared(B.id(), first, Map.of()));
         one.receive(new Message.Arrived(B.id(), first));
@@ -275,7 +275,7 @@ class SlowMovesTest {
         CoordinatorHarness one = CoordinatorHarness.withB(new ColdSwap(1));
         one.nodes(A);
         CoordinatorHarness.running(one, CHILDREN);
-        one.receive(new CoordinatorInput.Drain());
+        one.receive(new CoordinatorInput.Drain(false));
         one.join(B);
         for (int tenths = 0; tenths < 50; tenths++) {
             while (!one.endStopped().isEmpty()) {

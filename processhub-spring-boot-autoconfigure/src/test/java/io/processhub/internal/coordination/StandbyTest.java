@@ -93,7 +93,7 @@ class StandbyTest {
     void drainStopsTheActiveReplicaBeforePromotingTheStandby() {
         this.one.receiveRecord(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
         this.one.takeAll();
-        this.one.receive(new CoordinatorInput.Drain());
+        this.one.receive(new CoordinatorInput.Drain(false));
         assertThat(this.one.take(Effect.CallMap.class)).isEmpty();
         assertThat(this.one.endStopped()).hasSize(1);
         assertThat(this.one.completeMapCalls()).flatExtracting(Effect.CallMap::commands)
@@ -113,7 +113,7 @@ class StandbyTest {
         leaving.receive(new Message.Hello(c, true, false, false, false));
         leaving.receiveRecord(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
         leaving.receive(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
-        leaving.receive(new CoordinatorInput.Drain());
+        leaving.receive(new CoordinatorInput.Drain(false));
         assertThat(leaving.sent(c, Message.PrepareChildren.class)).isEmpty();
         assertThat(leaving.take(Effect.FreezeChild.class)).hasSize(1);
         leaving.receive(new CoordinatorInput.ChildExited(SPEC.key(), 11, 1, new ExitReason.Stopped()));

@@ -30,7 +30,7 @@ class SupersededClaimTest {
 
     private void supersededAndEnded(long by) {
         this.one.receive(new CoordinatorInput.ClaimSuperseded(KEY, 10, 1, by));
-        assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1));
+        assertThat(this.one.take(Effect.StopChild.class)).containsExactly(new Effect.StopChild(KEY, 10, 1, false));
         this.one.receive(new CoordinatorInput.ChildExited(KEY, 10, 1, new ExitReason.Stopped()));
     }
 

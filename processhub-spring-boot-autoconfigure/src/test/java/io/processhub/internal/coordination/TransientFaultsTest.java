@@ -120,7 +120,7 @@ class TransientFaultsTest {
         one.receiveRecord(new ChildRecord(OURS, 10, 1, List.of(), 7, 0));
         Effect.CallMap take = one.take(Effect.CallMap.class).getFirst();
         ChildRecord taken = requireNonNull(take.commands().getFirst().apply(one.inMap(OURS)));
-        one.receiveRecord(requireNonNull(new RegistryCommand.Remove(OURS.key(), 5).apply(taken)));
+        one.receiveRecord(requireNonNull(new RegistryCommand.Remove(OURS.key(), 5, null).apply(taken)));
         one.receive(new CoordinatorInput.MapResponse(take.call(), List.of(taken)));
         while (!one.completeMapCalls().isEmpty()) {
             one.tickAfter(Duration.ofMillis(1));
@@ -155,7 +155,7 @@ class TransientFaultsTest {
         CoordinatorHarness one = CoordinatorHarness.withB();
         ChildRecord tombstone = new ChildRecord(OURS, 50, 9, List.of(), 6, one.now().toEpochMilli());
         one.inMap(tombstone);
-        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, false, true));
+        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, false, true, 0));
         assertThat(one.completeMapCalls()).hasSize(1);
         assertThat(one.inMap(OURS)).isEqualTo(tombstone);
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
@@ -167,7 +167,7 @@ class TransientFaultsTest {
     @Test
     void childThatCannotBeCreatedIsNotRestartedEvenIfItsRemovalIsLost() {
         CoordinatorHarness one = CoordinatorHarness.withB();
-        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, true, false));
+        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, true, false, 0));
         one.completeMapCalls();
         one.fails(OURS, one.claimInMap(OURS).epoch(), 1);
         one.take(Effect.StartChild.class);

@@ -50,7 +50,7 @@ class LoopQueueTest {
     void voteWaitsForOnlyOnePartOfALargeTable() throws Exception {
         CoordinatorInput part = new CoordinatorInput.Received(new VotingMessage.TableResponse(new MemberId("member"), 1,
                 new VotingMessage.VoterStatus(Term.NONE, Term.NONE, null, VotingMessage.Knowledge.ALL), 0, 0, 2,
-                Collections.nCopies(100, new VotingMessage.Grant(ChildKey.of("child"), 1, null)), Map.of()));
+                Collections.nCopies(100, new VotingMessage.Grant(ChildKey.of("child"), 1, null, null)), Map.of()));
         List.of(part, part).forEach(this.queue::post);
         assertThat(this.queue.take(0, 100)).containsExactly(part);
         this.queue.post(vote(1));

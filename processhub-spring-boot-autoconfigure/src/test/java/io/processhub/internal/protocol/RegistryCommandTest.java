@@ -237,15 +237,15 @@ class RegistryCommandTest {
 
         @Test
         void leavesTheClaimsUntilTheirHoldersHaveStopped() {
-            assertThat(new Remove(KEY, 99).apply(HELD_BY_A))
+            assertThat(new Remove(KEY, 99, null).apply(HELD_BY_A))
                 .isEqualTo(row(10, 5 + RegistryCommand.UNSEEN, 99, claim(A, 10)));
         }
 
         @Test
         void doesNothingForAStoppedOrUnknownChild() {
-            assertThat(new Remove(KEY, 100).apply(STOPPING_ON_A)).isSameAs(STOPPING_ON_A);
-            assertThat(new Remove(KEY, 100).apply(TOMBSTONE)).isSameAs(TOMBSTONE);
-            assertThat(new Remove(KEY, 100).apply(null)).isNull();
+            assertThat(new Remove(KEY, 100, null).apply(STOPPING_ON_A)).isSameAs(STOPPING_ON_A);
+            assertThat(new Remove(KEY, 100, null).apply(TOMBSTONE)).isSameAs(TOMBSTONE);
+            assertThat(new Remove(KEY, 100, null).apply(null)).isNull();
         }
 
     }
@@ -262,7 +262,7 @@ class RegistryCommandTest {
         void tombstoneDropsTagsAndMetadata() {
             ChildSpec large = SPEC.tag("fx").metadata("desk", "London");
             ChildRecord held = new ChildRecord(large, 10, 5, HELD_BY_A.claims(), 7, 0);
-            assertThat(new Remove(KEY, 77).apply(held).spec()).isEqualTo(large);
+            assertThat(new Remove(KEY, 77, null).apply(held).spec()).isEqualTo(large);
             assertThat(new Complete(KEY, A, 10, 77).apply(held)).isEqualTo(row(10, 6, 77));
         }
 

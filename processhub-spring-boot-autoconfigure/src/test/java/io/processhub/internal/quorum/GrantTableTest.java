@@ -167,7 +167,7 @@ class GrantTableTest {
 
     @Test
     void voterThatLostItsStateConfirmsNoEarlierEpoch() {
-        this.table.merge(List.of(new VotingMessage.Grant(KEY, 5, ANN)), this.now);
+        this.table.merge(List.of(new VotingMessage.Grant(KEY, 5, ANN, null)), this.now);
         this.table.raiseFloor(8);
         assertThat(renew(ANN, 5)).containsKey(KEY);
         assertThat(ask(ANN, ANN, 8)).containsEntry(KEY, new VotingMessage.GrantRejection(8, 1051));
@@ -185,7 +185,7 @@ class GrantTableTest {
         reader.merge(List.of(read.getFirst()), this.now);
         reader.merge(read, this.now);
         reader.withdraw(new VotingMessage.GrantWithdrawal(BOB, 99, Map.of(KEY, 6L)));
-        assertThat(reader.all()).containsExactly(new VotingMessage.Grant(KEY, 5, ANN));
+        assertThat(reader.all()).containsExactly(new VotingMessage.Grant(KEY, 5, ANN, null));
     }
 
     @Test

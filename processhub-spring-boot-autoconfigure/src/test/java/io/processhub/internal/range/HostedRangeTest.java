@@ -141,7 +141,7 @@ class HostedRangeTest {
         advance(500, true);
         advance(1, false);
         assertThat(activate(BOB)).isFalse();
-        this.range.on(new Effect.StopChild(RANGE, EPOCH, 1), this.now);
+        this.range.on(new Effect.StopChild(RANGE, EPOCH, 1, false), this.now);
         advance(60_000, true);
         assertThat(activate(BOB)).isFalse();
     }

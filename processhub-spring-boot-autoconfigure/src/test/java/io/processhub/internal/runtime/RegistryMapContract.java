@@ -141,9 +141,9 @@ public abstract class RegistryMapContract {
     @Test
     void scanFindsRecordsMissingOrOutdatedInMap() throws Exception {
         List<ChildRecord> rows = apply(0, create("a", 1), create("b", 2));
-        ChildRecord newer = new RegistryCommand.Remove(rows.get(1).key(), 5).apply(rows.get(1));
+        ChildRecord newer = new RegistryCommand.Remove(rows.get(1).key(), 5, null).apply(rows.get(1));
         ChildRecord lost = create("lost", 3).apply(null);
-        ChildRecord lostTombstone = new RegistryCommand.Remove(ChildKey.of("gone"), 5)
+        ChildRecord lostTombstone = new RegistryCommand.Remove(ChildKey.of("gone"), 5, null)
             .apply(create("gone", 4).apply(null));
         RegistryView view = viewOf(List.of(rows.getFirst(), newer, lost, lostTombstone));
         assertThat(scanAll(view, LONG_AGO).behind()).containsExactlyInAnyOrder(newer.key(), lost.key());
@@ -154,7 +154,7 @@ public abstract class RegistryMapContract {
     void scanFindsExpiredTombstones() throws Exception {
         List<ChildRecord> rows = apply(0, create("old", 1), create("held", 2), create("young", 3));
         ChildRecord old = complete(rows.get(0), 10);
-        ChildRecord held = apply(0, new RegistryCommand.Remove(rows.get(1).key(), 10)).getFirst();
+        ChildRecord held = apply(0, new RegistryCommand.Remove(rows.get(1).key(), 10, null)).getFirst();
         ChildRecord young = complete(rows.get(2), 1_000);
         RegistryView view = viewOf(List.of(old, held, young));
         assertThat(scanAll(view, Instant.ofEpochMilli(1_000)).expired()).containsExactly(old);
@@ -213,7 +213,7 @@ public abstract class RegistryMapContract {
     }
 
     private static RegistryCommand remove(String key) {
-        return new RegistryCommand.Remove(ChildKey.of(key), 5);
+        return new RegistryCommand.Remove(ChildKey.of(key), 5, null);
     }
 
 }

@@ -352,7 +352,7 @@ final class SimNode {
 
     void drain() {
         this.leaving = true;
-        signal(new CoordinatorInput.Drain());
+        signal(new CoordinatorInput.Drain(false));
     }
 
     void cordon(boolean on) {

@@ -127,7 +127,7 @@ class DurableRegistryMapClusterTest {
     }
 
     private static RegistryCommand remove(int number) {
-        return new RegistryCommand.Remove(key(number), 4711);
+        return new RegistryCommand.Remove(key(number), 4711, null);
     }
 
     private static ChildKey key(int number) {
