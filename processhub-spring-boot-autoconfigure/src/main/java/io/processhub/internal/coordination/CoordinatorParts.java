@@ -109,7 +109,7 @@ final class CoordinatorParts {
         this.restarts = new Restarts(member, this.children, this.registry, quorums, this.roles, this.arrivals,
                 this.quarantine, settings.restart(), retryDelay);
         this.migration = new Migration(member, this.children, view, strategies, this.roles,
-                new VoterCheck(member, this.quorum));
+                new VoterCheck(member, this.quorum.voting(), this.quorum.lease()));
 
         this.lateStarts = new LateStarts(member, view, calls, settings.tombstoneRetention());
         this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.lateStarts);

@@ -2,7 +2,7 @@ package io.processhub.internal.protocol;
 
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
@@ -33,16 +33,7 @@ public final class DurableRecords {
 
     /** Return a spec whose metadata reflects whether its type is durable. */
     public static ChildSpec marked(ChildSpec spec, boolean durable) {
-        if (!durable) {
-            return spec.metadata(DURABLE, "false");
-        }
-        if (!spec.metadata().containsKey(DURABLE)) {
-            return spec;
-        }
-        Map<String, String> metadata = new TreeMap<>(spec.metadata());
-        metadata.remove(DURABLE);
-        return new ChildSpec(spec.key(), spec.type(), spec.args(), spec.tags(), metadata, spec.restart(),
-                spec.shutdown(), spec.placement());
+        return durable ? ReservedMetadata.without(spec, Set.of(DURABLE)) : spec.metadata(DURABLE, "false");
     }
 
     /** Return the part of a spec's metadata that its tombstone must retain. */

@@ -51,6 +51,11 @@ public final class LocalMember {
         return this.membership.self().id();
     }
 
+    /** Return the name of the node on which this member runs. */
+    public String node() {
+        return this.membership.self().node();
+    }
+
     public Rejoining rejoining() {
         return this.rejoining;
     }
@@ -119,9 +124,14 @@ public final class LocalMember {
         return this.pauses.runningTime(since, this.now);
     }
 
+    /** Return whether the given time has passed since an instant, including pauses. */
+    public boolean hasElapsed(Duration time, Instant since) {
+        return !since.isAfter(this.now.minus(time));
+    }
+
     /** Return whether this member has run for the given time since an instant. */
     public boolean hasRunFor(Duration time, Instant since) {
-        return !since.isAfter(this.now.minus(time))
+        return hasElapsed(time, since)
                 && runningSince(since.isAfter(Instant.EPOCH) ? since : Instant.EPOCH).compareTo(time) >= 0;
     }
 

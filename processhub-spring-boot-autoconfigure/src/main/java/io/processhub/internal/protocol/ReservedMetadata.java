@@ -25,11 +25,15 @@ public final class ReservedMetadata {
      * it was derived from a registry record.
      */
     public static ChildSpec removeFrom(ChildSpec spec) {
-        if (Collections.disjoint(NAMES, spec.metadata().keySet())) {
+        return without(spec, NAMES);
+    }
+
+    static ChildSpec without(ChildSpec spec, Set<String> names) {
+        if (Collections.disjoint(names, spec.metadata().keySet())) {
             return spec;
         }
         Map<String, String> metadata = new TreeMap<>(spec.metadata());
-        metadata.keySet().removeAll(NAMES);
+        metadata.keySet().removeAll(names);
         return new ChildSpec(spec.key(), spec.type(), spec.args(), spec.tags(), metadata, spec.restart(),
                 spec.shutdown(), spec.placement());
     }

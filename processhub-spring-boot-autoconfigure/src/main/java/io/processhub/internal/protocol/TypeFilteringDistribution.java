@@ -12,10 +12,8 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
-import io.processhub.LoadSampling;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Restricts a distribution strategy to the members whose application has a child's type.
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param strategy the delegate
  */
-public record TypeFilteringDistribution(DistributionStrategy strategy) implements DistributionStrategy {
+public record TypeFilteringDistribution(DistributionStrategy strategy) implements DelegatingDistribution {
 
     /** A set of members and the children that exactly those members can run. */
     private record Group(List<Member> members, List<ChildSpec> specs) {
@@ -132,21 +130,6 @@ public record TypeFilteringDistribution(DistributionStrategy strategy) implement
             }
         }
         return results;
-    }
-
-    @Override
-    public Map<MemberId, Double> shares(List<Member> members) {
-        return this.strategy.shares(members);
-    }
-
-    @Override
-    public boolean trustsCaller() {
-        return this.strategy.trustsCaller();
-    }
-
-    @Override
-    public @Nullable LoadSampling loadSampling() {
-        return this.strategy.loadSampling();
     }
 
 }

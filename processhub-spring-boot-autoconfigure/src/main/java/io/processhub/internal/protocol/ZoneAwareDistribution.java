@@ -14,10 +14,8 @@ import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.DistributionContext;
 import io.processhub.DistributionStrategy;
-import io.processhub.LoadSampling;
 import io.processhub.Member;
 import io.processhub.MemberId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Spreads the replicas of each child evenly over the zones. If a strategy selects several
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param strategy the delegate
  */
-public record ZoneAwareDistribution(DistributionStrategy strategy) implements DistributionStrategy {
+public record ZoneAwareDistribution(DistributionStrategy strategy) implements DelegatingDistribution {
 
     /**
      * The label that holds {@code processhub.cluster.zone}. The label {@code zone} is not
@@ -104,21 +102,6 @@ public record ZoneAwareDistribution(DistributionStrategy strategy) implements Di
     @Override
     public Map<ChildKey, String> refusals(Collection<ChildSpec> specs, DistributionContext context) {
         return this.strategy.refusals(specs, context);
-    }
-
-    @Override
-    public Map<MemberId, Double> shares(List<Member> members) {
-        return this.strategy.shares(members);
-    }
-
-    @Override
-    public boolean trustsCaller() {
-        return this.strategy.trustsCaller();
-    }
-
-    @Override
-    public @Nullable LoadSampling loadSampling() {
-        return this.strategy.loadSampling();
     }
 
     /** A context that requests one replica for each member. */

@@ -392,7 +392,7 @@ final class Arbitration implements VoterSetManager {
     }
 
     private boolean isOver(@Nullable Instant since, Duration timeout) {
-        return since == null || !this.member.now().isBefore(since.plus(timeout));
+        return since == null || this.member.hasElapsed(timeout, since);
     }
 
     /** Handle the arbiter's response, or the failure of the request. */
@@ -488,14 +488,6 @@ final class Arbitration implements VoterSetManager {
     @Override
     public void receive(VotingMessage.Accepted accepted) {
         this.resignations.receive(accepted);
-    }
-
-    @Override
-    public void sendVoterSet(String node) {
-        VoterSet present = this.voting.voterSet();
-        if (present != null) {
-            this.member.send(node, new VotingMessage.Propose(this.member.membership().self().node(), present, false));
-        }
     }
 
     /** Treat all absent members as permanently lost. The given number is ignored. */

@@ -65,8 +65,7 @@ final class GrantReader {
         for (Member voter : this.member.membership().members()) {
             if (isVoter.test(voter.id()) && !voter.id().equals(self)
                     && this.sources.get(voter.id().address()) != Knowledge.ALL) {
-                this.member.send(voter.node(),
-                        new VotingMessage.TableRequest(self, this.member.membership().self().node(), this.number));
+                this.member.send(voter.node(), new VotingMessage.TableRequest(self, this.member.node(), this.number));
             }
         }
     }

@@ -185,14 +185,10 @@ public final class GrantTable {
         Instant end = later(entry.since.plus(this.reservationTimeout),
                 entry.handedOver ? Instant.MIN : holder.activeUntil);
         if (entry.held() != null) {
-            Instant renewedAt = isVoter(entry.holder) ? now : holder.renewedAt;
+            Instant renewedAt = this.voters.contains(entry.holder) ? now : holder.renewedAt;
             end = later(end, later(renewedAt.plus(this.reservationTimeout), holder.extendedUntil));
         }
         return millisUntil(end, now);
-    }
-
-    private boolean isVoter(MemberId member) {
-        return this.voters.contains(member);
     }
 
     /**

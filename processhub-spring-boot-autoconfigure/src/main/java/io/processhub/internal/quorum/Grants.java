@@ -26,7 +26,8 @@ import io.processhub.internal.protocol.WorkQueue;
 
 /**
  * Requests grants from the voters. A grant reserves a child exclusively for this member,
- * or for the member to which this member hands the child over.
+ * or for the member to which this member hands the child over. Grants are requested only
+ * if a quorum is required.
  */
 public final class Grants {
 
@@ -130,28 +131,18 @@ public final class Grants {
 
     /**
      * Return an epoch greater than {@code above} under which this member may claim a
-     * child. If there is no such grant yet, request one and return 0. If no quorum is
-     * required, return {@code preferred}.
+     * child. If there is no such grant yet, request one and return 0.
      */
     public long epochFor(ChildKey key, long above, long preferred) {
-        if (!this.voting.isRequired()) {
-            return preferred;
-        }
         this.used.add(key);
         long held = this.lease.epochOf(key);
         if (held > above) {
             return this.lease.covers(key) ? held : 0;
         }
         if (mayRequest(key) && hasRoomFor(key)) {
-            request(key, preferred);
+            this.toRequest.put(key, Math.max(preferred, floor(key, this.member.self()) + 1));
         }
         return 0;
-    }
-
-    private void request(ChildKey key, long preferred) {
-        long epoch = Math.max(preferred, floor(key, this.member.self()) + 1);
-        this.toRequest.put(key, epoch);
-
     }
 
     /**
@@ -167,7 +158,7 @@ public final class Grants {
      * given one.
      */
     public boolean isAhead(ChildKey key, long epoch) {
-        return this.voting.isRequired() && this.lease.epochOf(key) > epoch;
+        return this.lease.epochOf(key) > epoch;
     }
 
     /**
@@ -183,9 +174,6 @@ public final class Grants {
      * stopped.
      */
     public long epochForHandover(ChildKey key, MemberId to, long above) {
-        if (!this.voting.isRequired()) {
-            return above + 1;
-        }
         Handed done = this.handed.remove(key);
         if (done != null && done.to().equals(to) && done.epoch() > Math.max(above, this.voting.floor())
                 && isFresh(done)) {
@@ -299,9 +287,8 @@ public final class Grants {
         this.voting.waived().forEach((voter) -> ask.votes.put(voter, true));
         this.inFlight.addAll(ask.grants.keySet());
         for (Member voter : this.voting.voters()) {
-            this.member.send(voter.node(),
-                    new VotingMessage.GrantRequest(this.member.self(), this.member.membership().self().node(), sequence,
-                            voterSet.term(), voterSet, ask.holder, ask.grants));
+            this.member.send(voter.node(), new VotingMessage.GrantRequest(this.member.self(), this.member.node(),
+                    sequence, voterSet.term(), voterSet, ask.holder, ask.grants));
         }
         this.member.later(ask.timeout, () -> {
             if (this.open.containsKey(sequence) && this.voting.isArbitrated()) {

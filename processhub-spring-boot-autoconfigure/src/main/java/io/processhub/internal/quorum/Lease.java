@@ -93,10 +93,7 @@ public final class Lease {
 
     /** Return whether all connected voters have voted under the given voter set. */
     boolean isConfirmedByAll(VoterSet voterSet) {
-        return this.voting.voters().stream().allMatch((voter) -> {
-            Peer peer = this.peers.get(voter.id());
-            return peer != null && !voterSet.term().isAfter(peer.confirmedIn);
-        });
+        return this.voting.voters().stream().allMatch((voter) -> hasConfirmed(voter.id(), voterSet.term()));
     }
 
     /**
@@ -378,8 +375,8 @@ public final class Lease {
         boolean known = peer.term.equals(voterSet.term());
         peer.askedAt = Objects.requireNonNullElse(peer.askedAt, this.member.now());
         this.member.send(voter.node(),
-                new VotingMessage.LeaseRequest(this.member.self(), this.member.membership().self().node(), sequence,
-                        voterSet.term(), known ? null : voterSet, this.holdings.version(), base, changes,
+                new VotingMessage.LeaseRequest(this.member.self(), this.member.node(), sequence, voterSet.term(),
+                        known ? null : voterSet, this.holdings.version(), base, changes,
                         this.voting.isArbitrated() ? this.times.duration() : null, this.voting.isArbitrated()
                                 ? this.extension.wanted(shortestTimes().voted(), this.member.now()) : Duration.ZERO));
     }

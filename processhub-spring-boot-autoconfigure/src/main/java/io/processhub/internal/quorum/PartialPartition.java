@@ -62,7 +62,7 @@ final class PartialPartition {
         boolean missing = this.quorums.isMissing();
         // Restart the timeout if this member was paused, because missing responses then
         // do not indicate a partition.
-        boolean slept = isOver(this.lastCheck, MIN_HELD.dividedBy(2));
+        boolean slept = this.member.hasElapsed(MIN_HELD.dividedBy(2), this.lastCheck);
         this.lastCheck = this.member.now();
         if (slept || !others.equals(this.nodes)) {
             this.nodes = others;
@@ -73,10 +73,10 @@ final class PartialPartition {
         this.heldSince = (missing || this.quorums.isSuspended()) ? Instant.MAX : earlier(this.heldSince);
         this.missingSince = (missing && areEnough()) ? earlier(this.missingSince) : Instant.MAX;
         boolean stays = !this.member.isDraining();
-        if (stays && isOver(this.missingSince, this.settled ? TIMEOUT : INITIAL_TIMEOUT)) {
+        if (stays && this.member.hasElapsed(this.settled ? TIMEOUT : INITIAL_TIMEOUT, this.missingSince)) {
             this.missingSince = this.member.now();
             this.member.send(this.member.membership().oldestNode(),
-                    new VotingMessage.RemovalRequest(this.member.self(), this.member.membership().self().node()));
+                    new VotingMessage.RemovalRequest(this.member.self(), this.member.node()));
         }
     }
 
@@ -89,17 +89,13 @@ final class PartialPartition {
         return since.isBefore(this.member.now()) ? since : this.member.now();
     }
 
-    private boolean isOver(Instant since, Duration timeout) {
-        return !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(timeout));
-    }
-
     /**
      * Handle a removal request. Only the oldest node can remove another node from the
      * cluster.
      */
     void receive(VotingMessage.RemovalRequest unreachable) {
-        boolean oldest = this.member.membership().oldestNode().equals(this.member.membership().self().node());
-        if (oldest && isOver(this.heldSince, MIN_HELD) && this.nodes.contains(unreachable.node())) {
+        boolean oldest = this.member.membership().oldestNode().equals(this.member.node());
+        if (oldest && this.member.hasElapsed(MIN_HELD, this.heldSince) && this.nodes.contains(unreachable.node())) {
             this.member.warn("Member " + unreachable.member() + " can reach this member but too few voters (partial"
                     + " network partition). Removing it from the cluster until the network recovers.");
             this.member.outbox().add(new Effect.RemoveNode(unreachable.node()));

@@ -142,21 +142,23 @@ final class Proposer implements VoterSetManager {
                 || !arrival.equals(Instant.EPOCH) && !this.member.now().isBefore(arrival.plus(MembershipView.SILENCE));
     }
 
-    private Proposal open() {
+    private Term nextBallot() {
         long highest = Math.max(this.outbid, Math.max(this.voting.term().ballot(), this.voting.promised().ballot()));
-        Term ballot = new Term(Math.max(highest + 1, this.member.freshEpoch()), this.member.self().address(), 0);
-        Proposal next = new Proposal(ballot, this.member.now());
+        return new Term(Math.max(highest + 1, this.member.freshEpoch()), this.member.self().address(), 0);
+    }
+
+    private Proposal open() {
+        Proposal next = new Proposal(nextBallot(), this.member.now());
         next.latest = this.voting.voterSet();
         this.proposal = next;
         return next;
     }
 
     private void prepare(Proposal next, List<Member> voters) {
-        String here = this.member.membership().self().node();
         voters.stream()
             .filter((voter) -> next.preparedNodes.add(voter.node()))
             .forEach((voter) -> this.member.send(voter.node(),
-                    new VotingMessage.Prepare(here, next.ballot, next.latest)));
+                    new VotingMessage.Prepare(this.member.node(), next.ballot, next.latest)));
     }
 
     /**
@@ -172,10 +174,9 @@ final class Proposer implements VoterSetManager {
 
     @Override
     public void receive(VotingMessage.Prepare prepare) {
-        PaxosVoting voting = this.voting;
-        boolean given = voting.promise(prepare.ballot(), prepare.latest());
+        boolean given = this.voting.promise(prepare.ballot(), prepare.latest());
         this.member.send(prepare.replyTo(), new VotingMessage.Promise(this.member.self(), prepare.ballot(), given,
-                voting.promised(), voting.knowsItsPromises(prepare.latest()), voting.voterSet()));
+                this.voting.promised(), this.voting.knowsItsPromises(prepare.latest()), this.voting.voterSet()));
     }
 
     @Override
@@ -234,8 +235,7 @@ final class Proposer implements VoterSetManager {
             .filter(current.promises::containsKey)
             .forEach((address) -> voters.put(address, current.ballot));
         if (voters.size() >= needed(here)) {
-            VoterSet first = createVoterSet(current.ballot, voters, 0);
-            propose(current, null, first);
+            propose(current, null, createVoterSet(current.ballot, voters, 0));
         }
     }
 
@@ -268,23 +268,22 @@ final class Proposer implements VoterSetManager {
     }
 
     private void send(VoterSet proposed, boolean forced) {
-        String here = this.member.membership().self().node();
         this.member.membership()
             .members()
-            .forEach((member) -> this.member.send(member.node(), new VotingMessage.Propose(here, proposed, forced)));
+            .forEach((member) -> this.member.send(member.node(),
+                    new VotingMessage.Propose(this.member.node(), proposed, forced)));
     }
 
     @Override
     public void receive(VotingMessage.Propose propose) {
-        PaxosVoting voting = this.voting;
-        if (voting.adopt(propose.voterSet(), propose.forced())) {
+        if (this.voting.adopt(propose.voterSet(), propose.forced())) {
             this.lease.renewSoon();
         }
-        else if (voting.isForbidden(propose.voterSet())) {
+        else if (this.voting.isForbidden(propose.voterSet())) {
             reject(propose);
         }
-        if (voting.term().equals(propose.voterSet().term()) && voting.remembers()) {
-            this.member.send(propose.replyTo(), new VotingMessage.Accepted(this.member.self(), voting.term()));
+        if (this.voting.term().equals(propose.voterSet().term()) && this.voting.remembers()) {
+            this.member.send(propose.replyTo(), new VotingMessage.Accepted(this.member.self(), this.voting.term()));
         }
     }
 
@@ -295,13 +294,13 @@ final class Proposer implements VoterSetManager {
      * also retains the voter set in order to propose it again.
      */
     private void reject(VotingMessage.Propose propose) {
-        PaxosVoting voting = this.voting;
-        observeBallot(voting.promised());
+        observeBallot(this.voting.promised());
         if (this.rejected == null || propose.voterSet().term().isAfter(this.rejected.term())) {
             this.rejected = propose.voterSet();
         }
-        this.member.send(propose.replyTo(), new VotingMessage.Promise(this.member.self(),
-                propose.voterSet().term().first(), false, voting.promised(), voting.remembers(), voting.voterSet()));
+        this.member.send(propose.replyTo(),
+                new VotingMessage.Promise(this.member.self(), propose.voterSet().term().first(), false,
+                        this.voting.promised(), this.voting.remembers(), this.voting.voterSet()));
     }
 
     @Override
@@ -319,14 +318,6 @@ final class Proposer implements VoterSetManager {
             this.planner.recordAccepted();
             this.proposal = null;
             check();
-        }
-    }
-
-    @Override
-    public void sendVoterSet(String node) {
-        VoterSet present = this.voting.voterSet();
-        if (present != null) {
-            this.member.send(node, new VotingMessage.Propose(this.member.membership().self().node(), present, false));
         }
     }
 
@@ -350,9 +341,7 @@ final class Proposer implements VoterSetManager {
     public void resize(int members) {
         LinkedHashMap<String, Term> voters = new LinkedHashMap<>();
         VoterSet present = this.voting.voterSet();
-        long ballot = Math.max(this.member.freshEpoch(),
-                Math.max(this.outbid, Math.max(this.voting.term().ballot(), this.voting.promised().ballot())) + 1);
-        Term term = new Term(ballot, this.member.self().address(), 0);
+        Term term = nextBallot();
         for (Member member : this.member.membership().staying()) {
             String address = member.id().address();
             voters.put(address, (present == null) ? term : present.voters().getOrDefault(address, term));

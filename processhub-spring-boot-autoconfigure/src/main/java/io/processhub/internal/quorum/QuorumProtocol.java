@@ -2,7 +2,6 @@ package io.processhub.internal.quorum;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
@@ -59,8 +58,7 @@ public final class QuorumProtocol {
         this.times = times;
         this.table = new GrantTable(times.reservationTimeout());
         StrategyGuard guard = new StrategyGuard("partition-tolerance", member.outbox());
-        Duration outage = Objects.requireNonNullElse(guard.invoke(strategy::arbiterOutage), Optional.<Duration>empty())
-            .orElse(null);
+        Duration outage = guard.invoke(strategy::arbiterOutage, Optional.<Duration>empty()).orElse(null);
         if (outage != null) {
             ArbiterLease arbiterLease = new ArbiterLease(times, outage,
                     (strategy instanceof LoneVoterArbiter lone) ? lone.loneOutage() : Duration.ZERO);
@@ -150,7 +148,7 @@ public final class QuorumProtocol {
             }
             case VotingMessage.GrantRequest request -> this.voter.receive(request);
             case VotingMessage.GrantResponse answer -> this.grants.receive(answer);
-            case VotingMessage.GrantWithdrawal withdrawal -> this.voter.receive(withdrawal);
+            case VotingMessage.GrantWithdrawal withdrawal -> this.table.withdraw(withdrawal);
             case VotingMessage.TableRequest request -> this.voter.receive(request);
             case VotingMessage.TableResponse answer -> this.voting.receive(answer);
             case VotingMessage.Prepare prepare -> this.voterSetManager.receive(prepare);
@@ -215,12 +213,15 @@ public final class QuorumProtocol {
 
     /** Send the voter set to a joining member, which might otherwise create its own. */
     public void sendVoterSet(String node) {
-        this.voterSetManager.sendVoterSet(node);
+        VoterSet present = this.voting.voterSet();
+        if (present != null) {
+            this.member.send(node, new VotingMessage.Propose(this.member.node(), present, false));
+        }
     }
 
     /** Release all grants of a member that is permanently down. */
     public void memberDown(MemberId member) {
-        this.voter.memberDown(member);
+        this.table.releaseAll(member);
     }
 
     /**
@@ -230,7 +231,7 @@ public final class QuorumProtocol {
     public void membersChanged(boolean gone) {
 
         if (gone) {
-            this.member.membership().departedOf(this.table.holders()).forEach(this.voter::memberDown);
+            this.member.membership().departedOf(this.table.holders()).forEach(this.table::releaseAll);
         }
         if (this.voterSetManager instanceof Arbitration arbitration) {
             arbitration.check();

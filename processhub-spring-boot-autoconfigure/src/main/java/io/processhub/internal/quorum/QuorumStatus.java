@@ -101,8 +101,7 @@ public final class QuorumStatus {
      * members are required, which is the safe choice.
      */
     static int needed(PartitionToleranceStrategy strategy, StrategyGuard guard, int members) {
-        Integer quorum = guard.invoke(() -> strategy.quorum(members));
-        return (quorum == null) ? members : Math.max(0, quorum);
+        return Math.max(0, guard.invoke(() -> strategy.quorum(members), members));
     }
 
     /**
@@ -110,7 +109,7 @@ public final class QuorumStatus {
      * starts wait for the quorum.
      */
     private boolean startupConfirm() {
-        return Boolean.TRUE.equals(this.guard.invoke(this.strategy::startupConfirm));
+        return this.guard.invoke(this.strategy::startupConfirm, false);
     }
 
     /**
@@ -127,8 +126,8 @@ public final class QuorumStatus {
      */
     public boolean isGivenUp() {
         Duration timeout = this.times.duration().multipliedBy(LEAVE_TIMEOUT_LEASES);
-        Instant since = this.missingSince.isAfter(this.leavingSince) ? this.missingSince : this.leavingSince;
-        return isMissing() && !since.equals(Instant.MAX) && !this.member.now().isBefore(since.plus(timeout));
+        return isMissing() && this.member.hasElapsed(timeout, this.missingSince)
+                && this.member.hasElapsed(timeout, this.leavingSince);
     }
 
     /** Return whether starts should wait for the first quorum. */

@@ -86,9 +86,8 @@ final class Resignations {
                     "The arbiter has not recorded that this member is leaving. The other members continue without its vote.");
         }
         if (hasResigned()) {
-            uninformed()
-                .forEach((other) -> this.member.send(other.node(), new VotingMessage.Resignation(this.member.self(),
-                        this.member.membership().self().node(), present)));
+            uninformed().forEach((other) -> this.member.send(other.node(),
+                    new VotingMessage.Resignation(this.member.self(), this.member.node(), present)));
         }
     }
 

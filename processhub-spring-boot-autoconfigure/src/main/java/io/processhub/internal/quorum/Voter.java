@@ -70,15 +70,6 @@ final class Voter {
                         voting.status(request.term())));
     }
 
-    void receive(VotingMessage.GrantWithdrawal withdrawal) {
-        this.table.withdraw(withdrawal);
-    }
-
-    /** Release all grants of a member that is permanently down. */
-    void memberDown(MemberId member) {
-        this.table.releaseAll(member);
-    }
-
     /**
      * A reader repeats its request at every renewal until the table has arrived. A large
      * table is sent again only after a pause that doubles.

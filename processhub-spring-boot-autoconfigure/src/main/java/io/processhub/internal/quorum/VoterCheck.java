@@ -27,11 +27,7 @@ public final class VoterCheck {
 
     private Instant validUntil = Instant.MIN;
 
-    public VoterCheck(LocalMember member, QuorumProtocol quorum) {
-        this(member, quorum.voting(), quorum.lease());
-    }
-
-    VoterCheck(LocalMember member, Voting voting, Lease lease) {
+    public VoterCheck(LocalMember member, Voting voting, Lease lease) {
         this.member = member;
         this.voting = voting;
         this.lease = lease;

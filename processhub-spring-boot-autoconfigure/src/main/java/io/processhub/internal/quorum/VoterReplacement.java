@@ -159,8 +159,9 @@ final class VoterReplacement {
      * expires within the usual wait after the replacement.
      */
     private boolean haveLongLeasesEnded() {
-        return isOver(this.idle.seenSince(),
-                LeaseTimes.reservationFor(LeaseTimes.MAX_EXTENSION).minus(this.times.reservationTimeout()));
+        return this.member.hasElapsed(
+                LeaseTimes.reservationFor(LeaseTimes.MAX_EXTENSION).minus(this.times.reservationTimeout()),
+                this.idle.seenSince());
     }
 
     /**
@@ -177,7 +178,7 @@ final class VoterReplacement {
         // An evicted member has logged the cause already.
         if (!this.warned && !last.voterSet().hasVoter(this.member.self())
                 && this.lease.confirmedAt().equals(Instant.MIN)
-                && isOver(this.outsideSince, WARNING_DELAY.plus(last.timeout()))) {
+                && this.member.hasElapsed(WARNING_DELAY.plus(last.timeout()), this.outsideSince)) {
             this.warned = true;
             this.member.warn("This member cannot reach any voter that the arbiter database lists: "
                     + LiveVoterSelector.voters(last.voterSet()).keySet()
@@ -194,8 +195,9 @@ final class VoterReplacement {
      */
     private boolean isTurn() {
         List<MemberId> staying = this.member.membership().staying().stream().map(Member::id).toList();
-        return isOver(this.outsideSince,
-                this.times.duration().multipliedBy(Math.max(0, staying.indexOf(this.member.self()))));
+        return this.member.hasElapsed(
+                this.times.duration().multipliedBy(Math.max(0, staying.indexOf(this.member.self()))),
+                this.outsideSince);
     }
 
     /**
@@ -207,12 +209,12 @@ final class VoterReplacement {
         // duration.
         boolean alone = this.shortWhenAlone && this.member.membership().otherNodes().isEmpty();
         Duration timeout = this.times.duration().multipliedBy(alone ? 1 : 2);
-        return !hasMetAllNodes() || !isOver(this.outsideSince, timeout)
-                || LiveVoterSelector.voters(voterSet)
-                    .keySet()
-                    .stream()
-                    .anyMatch((voter) -> !this.lease.isReading(voter)
-                            && (!isOver(this.lease.lastResponse(voter), timeout) || isMerelySilent(voter)));
+        return !hasMetAllNodes() || !this.member.hasElapsed(timeout, this.outsideSince) || LiveVoterSelector
+            .voters(voterSet)
+            .keySet()
+            .stream()
+            .anyMatch((voter) -> !this.lease.isReading(voter)
+                    && (!this.member.hasElapsed(timeout, this.lease.lastResponse(voter)) || isMerelySilent(voter)));
     }
 
     private boolean isMerelySilent(MemberId voter) {
@@ -223,7 +225,7 @@ final class VoterReplacement {
 
     private boolean hasMetAllNodes() {
         return this.member.membership().knowsAllNodes()
-                || isOver(this.member.membership().lastArrival(), MembershipView.SILENCE);
+                || this.member.hasElapsed(MembershipView.SILENCE, this.member.membership().lastArrival());
     }
 
     /**
@@ -241,10 +243,6 @@ final class VoterReplacement {
     /** The other voters continue without one that has resigned. */
     private boolean hasKeptItsVote(MemberId predecessor) {
         return this.crashedPredecessors.contains(predecessor);
-    }
-
-    private boolean isOver(Instant since, Duration timeout) {
-        return !since.isAfter(this.member.now().minus(timeout));
     }
 
 }

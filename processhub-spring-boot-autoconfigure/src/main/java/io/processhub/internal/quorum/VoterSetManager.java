@@ -9,9 +9,6 @@ interface VoterSetManager {
     /** Change the voter set if necessary. Must be called periodically. */
     void check();
 
-    /** Send the voter set to a joining member, which might otherwise create its own. */
-    void sendVoterSet(String node);
-
     /** Reset the voter set to a cluster size that is known for certain. */
     void resize(int members);
 
