@@ -89,7 +89,7 @@ final class ClaimDecisions {
      */
     void addNotHeld(ChildRecord row) {
         this.calls.clearTaken(row.key());
-        List<Claim> gone = this.claims.departedClaims(row);
+        List<Claim> gone = this.roles.departedClaims(row);
         boolean wanted = !row.isRemoved() && !row.isPaused();
         if (!wanted && !gone.isEmpty() && this.member.isOldest()) {
             this.claims.release(row, gone.getFirst());
@@ -168,7 +168,7 @@ final class ClaimDecisions {
      * that it is down.
      */
     private void takeOrFree(ChildRecord row, List<Member> owners, int place) {
-        boolean room = row.claims().size() - this.claims.departedClaims(row).size() < this.strategies.copies();
+        boolean room = row.claims().size() - this.roles.departedClaims(row).size() < this.strategies.copies();
         Role role = (place >= 0 && room) ? this.roles.toTake(row, owners, place) : null;
         if (role != null) {
             if (this.restored.admits(row)) {
@@ -183,7 +183,7 @@ final class ClaimDecisions {
     private void free(ChildRecord row) {
         if (this.roles.hasDepartedHolder(row) && this.member.isOldest() && !this.calls.isBusy(row.key())) {
             Instant due = this.member.now().minus(this.freeClaimDelay);
-            this.claims.departedClaims(row)
+            this.roles.departedClaims(row)
                 .stream()
                 .filter((claim) -> !this.member.membership().departure(claim.member()).isAfter(due))
                 .findFirst()

@@ -1,6 +1,5 @@
 package io.processhub.internal.coordination;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -16,38 +15,8 @@ import io.processhub.internal.registry.MapCalls;
 import org.jspecify.annotations.Nullable;
 
 /** Issues the registry commands that take, transfer, release and renew claims. */
-final class Claims {
-
-    private final LocalMember member;
-
-    private final LocalChildren children;
-
-    private final MapCalls calls;
-
-    private final StrategyCalls strategies;
-
-    private final Roles roles;
-
-    private final Promotions promotions;
-
-    private final Quarantine quarantine;
-
-    Claims(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
-            Promotions promotions, Quarantine quarantine) {
-        this.member = member;
-        this.quarantine = quarantine;
-        this.children = children;
-        this.calls = calls;
-        this.strategies = strategies;
-        this.roles = roles;
-        this.promotions = promotions;
-    }
-
-    /** Return the claims whose holders have left or died. */
-    List<Claim> departedClaims(ChildRecord row) {
-        return this.roles.hasDepartedHolder(row)
-                ? row.claims().stream().filter((claim) -> this.member.isDown(claim.member())).toList() : List.of();
-    }
+record Claims(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
+        Promotions promotions, Quarantine quarantine) {
 
     /** Request a claim for this member, replacing the claims of departed members. */
     void take(ChildRecord row, Role role) {
@@ -59,8 +28,7 @@ final class Claims {
         if (epoch == 0) {
             return;
         }
-        Set<MemberId> gone = new HashSet<>();
-        departedClaims(row).forEach((claim) -> gone.add(claim.member()));
+        Set<MemberId> gone = this.roles.departedHolders(row);
         this.calls.add(new RegistryCommand.Take(row.key(), row.epoch(), gone, this.member.self(), role,
                 this.strategies.copies(), epoch, this.quarantine.markForTakeover(row)));
         this.quarantine.recordTakeover(row);
@@ -101,9 +69,8 @@ final class Claims {
      * in a hot swap without handover.
      */
     private void transfer(ChildRecord row, Claim claim, @Nullable MemberId target, long epoch) {
-        LocalChild child = this.children.get(row.key());
-        if (child != null && claim.member().equals(this.member.self())) {
-            child.offer();
+        if (claim.member().equals(this.member.self())) {
+            this.children.offer(row.key());
         }
         this.calls.add(new RegistryCommand.Transfer(row.key(), claim.member(), claim.epoch(), target, epoch));
     }

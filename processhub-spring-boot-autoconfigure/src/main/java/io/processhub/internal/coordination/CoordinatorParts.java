@@ -158,10 +158,7 @@ final class CoordinatorParts {
 
         @Override
         public void offered(ChildKey key) {
-            LocalChild child = CoordinatorParts.this.children.get(key);
-            if (child != null) {
-                child.offer();
-            }
+            CoordinatorParts.this.children.offer(key);
         }
 
     }

@@ -83,6 +83,16 @@ final class LocalChildren {
         this.mayMove.remove(key);
     }
 
+    /**
+     * Record that a child's claim is being transferred, if the child is on this member.
+     */
+    void offer(ChildKey key) {
+        LocalChild child = get(key);
+        if (child != null) {
+            child.offer();
+        }
+    }
+
     void start(LocalChild child) {
         this.member.outbox().add(child.start());
         if (this.stopped.remove(child.key())) {

@@ -13,48 +13,18 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.RegistryCommand;
-import io.processhub.internal.registry.FreshReads;
-import io.processhub.internal.registry.MapCalls;
 import io.processhub.internal.registry.Registry;
-import io.processhub.internal.registry.UpdateRequests;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Dispatches the registry map's responses to the components that are waiting for them.
  */
-final class MapResponseHandler {
-
-    private final LocalMember member;
-
-    private final MapCalls calls;
-
-    private final FreshReads reads;
-
-    private final UpdateRequests updates;
-
-    private final Duration retryDelay;
-
-    private final StartRequestHandler startHandler;
-
-    private final StopRequests stops;
-
-    private final PauseRequests pauses;
-
-    MapResponseHandler(LocalMember member, Registry registry, StartRequestHandler startHandler, StopRequests stops,
-            PauseRequests pauses, Duration retryDelay) {
-        this.member = member;
-        this.calls = registry.calls();
-        this.reads = registry.freshReads();
-        this.updates = registry.updateRequests();
-        this.startHandler = startHandler;
-        this.stops = stops;
-        this.pauses = pauses;
-        this.retryDelay = retryDelay;
-    }
+record MapResponseHandler(LocalMember member, Registry registry, StartRequestHandler startHandler, StopRequests stops,
+        PauseRequests pauses, Duration retryDelay) {
 
     void onResponse(CoordinatorInput.MapResponse answer) {
-        if (!this.reads.ended(answer.call(), answer.records())) {
-            onExecuted(this.calls.ended(answer.call()), answer.records());
+        if (!this.registry.freshReads().ended(answer.call(), answer.records())) {
+            onExecuted(this.registry.calls().ended(answer.call()), answer.records());
         }
     }
 
@@ -63,9 +33,9 @@ final class MapResponseHandler {
         for (int i = 0; i < commands.size(); i++) {
             RegistryCommand command = commands.get(i);
             ChildRecord row = rows.get(i);
-            this.calls.applyResponse(command, row);
+            this.registry.calls().applyResponse(command, row);
             this.stops.onResponse(command, row);
-            this.updates.onResponse(command, row);
+            this.registry.updateRequests().onResponse(command, row);
             this.pauses.onResponse(command, row);
         }
     }
@@ -99,10 +69,10 @@ final class MapResponseHandler {
      * state at that time.
      */
     void failed(CoordinatorInput.MapFailed failed) {
-        if (this.reads.ended(failed.call(), List.of())) {
+        if (this.registry.freshReads().ended(failed.call(), List.of())) {
             return;
         }
-        List<RegistryCommand> commands = this.calls.ended(failed.call());
+        List<RegistryCommand> commands = this.registry.calls().ended(failed.call());
         List<ChildKey> keys = commands.stream().map(RegistryCommand::key).toList();
         keys.forEach(this.startHandler::mapFailed);
         commands.forEach(this.stops::onNoResponse);
@@ -115,12 +85,12 @@ final class MapResponseHandler {
      * the hub issued the command itself, it is retried.
      */
     void onRejected(CoordinatorInput.MapRejected refused) {
-        if (this.reads.ended(refused.call(), List.of())) {
+        if (this.registry.freshReads().ended(refused.call(), List.of())) {
             return;
         }
         List<RegistryCommand> done = new ArrayList<>();
         List<@Nullable ChildRecord> rows = new ArrayList<>();
-        List<RegistryCommand> commands = this.calls.ended(refused.call());
+        List<RegistryCommand> commands = this.registry.calls().ended(refused.call());
         for (int i = 0; i < commands.size(); i++) {
             if (!refused.reasons().containsKey(commands.get(i).key())) {
                 done.add(commands.get(i));
@@ -130,7 +100,7 @@ final class MapResponseHandler {
         onExecuted(done, rows);
         refused.reasons().forEach(this.startHandler::onRejected);
         refused.reasons().forEach(this.stops::onRejected);
-        refused.reasons().forEach(this.updates::onRejected);
+        refused.reasons().forEach(this.registry.updateRequests()::onRejected);
         refused.reasons().forEach(this.pauses::onRejected);
         reconcileLater(refused.reasons().keySet().stream().sorted().toList());
     }

@@ -185,8 +185,7 @@ final class Migration {
         (this.member.isDraining() ? this.moves.begin(admitted) : this.moves.beginSlowly(admitted, slow))
             .forEach(this::begin);
         this.toPrepare.forEach((node, specs) -> Outbox.chunks(specs)
-            .forEach((chunk) -> this.member.send(node,
-                    new Message.PrepareChildren(this.member.membership().self().node(), chunk))));
+            .forEach((chunk) -> this.member.send(node, new Message.PrepareChildren(this.member.node(), chunk))));
         this.toPrepare.clear();
     }
 

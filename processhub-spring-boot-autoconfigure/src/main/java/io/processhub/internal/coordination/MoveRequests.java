@@ -105,7 +105,7 @@ final class MoveRequests {
         if (row.isPaused()) {
             return PAUSED;
         }
-        Member target = up(call.target());
+        Member target = this.member.membership().findUp(call.target());
         if (target == null) {
             return "member " + call.target() + " is unknown or not accepting children; choose one of "
                     + this.member.membership().up().stream().map(Member::id).toList();
@@ -123,15 +123,6 @@ final class MoveRequests {
                 : "the child's placement does not allow member " + call.target();
     }
 
-    private @Nullable Member up(MemberId id) {
-        return this.member.membership()
-            .up()
-            .stream()
-            .filter((member) -> member.id().equals(id))
-            .findFirst()
-            .orElse(null);
-    }
-
     /** Handle a move order, either on the member that runs the child or on the target. */
     void receive(Message.MoveChild order) {
         if (order.target().equals(this.member.self())) {
@@ -140,7 +131,7 @@ final class MoveRequests {
         }
         ChildRecord row = this.view.get(order.key());
         Claim claim = (row == null) ? null : row.claimOf(this.member.self());
-        Member target = up(order.target());
+        Member target = this.member.membership().findUp(order.target());
         if (claim == null || claim.epoch() != order.epoch() || target == null) {
             return;
         }
@@ -167,13 +158,13 @@ final class MoveRequests {
             return withSelf(row, owners, 0);
         }
         Order wanted = this.orders.get(row.key());
-        Member target = (wanted == null) ? null : up(wanted.target());
+        Member target = (wanted == null) ? null : this.member.membership().findUp(wanted.target());
         if (target == null || row.claimOf(this.member.self()) == null || row.claimOf(target.id()) != null) {
             this.orders.remove(row.key());
             if (this.effectiveSettings.areMovesPaused()) {
                 return holdersFirst(row, owners);
             }
-            boolean keeps = up(this.member.self()) == null;
+            boolean keeps = this.member.membership().findUp(this.member.self()) == null;
             return keeps ? withSelf(row, owners, owners.size()) : owners;
         }
         return List.of(target);

@@ -1,6 +1,5 @@
 package io.processhub.internal.coordination;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -19,25 +18,7 @@ import org.jspecify.annotations.Nullable;
  * children when their claim changes. The active role moves for no other reason, not even
  * when a member that the distribution strategy prefers joins or returns.
  */
-final class Promotions {
-
-    private final LocalMember member;
-
-    private final LocalChildren children;
-
-    private final MapCalls calls;
-
-    private final Roles roles;
-
-    private final Quarantine quarantine;
-
-    Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles, Quarantine quarantine) {
-        this.member = member;
-        this.quarantine = quarantine;
-        this.children = children;
-        this.calls = calls;
-        this.roles = roles;
-    }
+record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Roles roles, Quarantine quarantine) {
 
     /**
      * Return whether a replicated child has no active replica or has lost one of its
@@ -63,8 +44,8 @@ final class Promotions {
         }
         long epoch = this.roles.epochFor(row.key(), Role.ACTIVE, row.epoch(), row.epoch() + 1);
         if (epoch > 0) {
-            this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), departedHolders(row), this.member.self(),
-                    epoch, this.quarantine.markForTakeover(row)));
+            this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), this.roles.departedHolders(row),
+                    this.member.self(), epoch, this.quarantine.markForTakeover(row)));
             this.quarantine.recordTakeover(row);
         }
         return true;
@@ -92,12 +73,6 @@ final class Promotions {
         };
     }
 
-    private Set<MemberId> departedHolders(ChildRecord row) {
-        Set<MemberId> gone = new HashSet<>();
-        row.claims().stream().map(Claim::member).filter(this.member::isDown).forEach(gone::add);
-        return gone;
-    }
-
     /**
      * Give up this member's claim on a child that has stopped here, and promote a standby
      * on one of the child's owners.
@@ -110,12 +85,9 @@ final class Promotions {
         }
         long epoch = this.roles.epochForTransfer(row, Role.ACTIVE, heir.member());
         if (epoch > 0) {
-            Set<MemberId> gone = departedHolders(row);
+            Set<MemberId> gone = this.roles.departedHolders(row);
             gone.add(held.member());
-            LocalChild child = this.children.get(row.key());
-            if (child != null) {
-                child.offer();
-            }
+            this.children.offer(row.key());
             this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), epoch,
                     Quarantine.markOf(held)));
         }

@@ -1,7 +1,10 @@
 package io.processhub.internal.coordination;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -21,22 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the active replica needs a grant if only one replica may be active. Its claim is then
  * called <em>fenced</em>. All other replicas need only their member's lease.
  */
-final class Roles {
-
-    private final LocalMember member;
-
-    private final QuorumProtocol quorum;
-
-    private final StrategyCalls strategies;
-
-    private final LeaseTimes times;
-
-    Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies, LeaseTimes times) {
-        this.member = member;
-        this.quorum = quorum;
-        this.strategies = strategies;
-        this.times = times;
-    }
+record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies, LeaseTimes times) {
 
     boolean isFenced(Role role) {
         return this.quorum.voting().isRequired() && role == Role.ACTIVE && this.strategies.hasOneActive();
@@ -144,6 +132,16 @@ final class Roles {
     List<Claim> live(ChildRecord row) {
         return hasDepartedHolder(row)
                 ? row.claims().stream().filter((claim) -> !this.member.isDown(claim.member())).toList() : row.claims();
+    }
+
+    /** Return the claims whose holders have left or died. */
+    List<Claim> departedClaims(ChildRecord row) {
+        return hasDepartedHolder(row)
+                ? row.claims().stream().filter((claim) -> this.member.isDown(claim.member())).toList() : List.of();
+    }
+
+    Set<MemberId> departedHolders(ChildRecord row) {
+        return departedClaims(row).stream().map(Claim::member).collect(Collectors.toCollection(HashSet::new));
     }
 
     boolean hasDepartedHolder(ChildRecord row) {

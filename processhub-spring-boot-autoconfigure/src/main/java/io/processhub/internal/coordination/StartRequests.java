@@ -178,10 +178,9 @@ final class StartRequests {
     }
 
     private void send(PendingStart start, Member owner, List<ChildSpec> specs) {
-        String here = this.member.membership().self().node();
         for (List<ChildSpec> chunk : Outbox.chunks(specs)) {
-            this.member.send(owner.node(), new Message.StartChildren(here, start.call().request(), chunk, 0,
-                    start.call().awaitBuilt(), start.call().unlessStopped(), start.paceMillis()));
+            this.member.send(owner.node(), new Message.StartChildren(this.member.node(), start.call().request(), chunk,
+                    0, start.call().awaitBuilt(), start.call().unlessStopped(), start.paceMillis()));
         }
     }
 

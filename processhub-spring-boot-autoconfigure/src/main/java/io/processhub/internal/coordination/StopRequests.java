@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -244,10 +245,9 @@ final class StopRequests {
                 || row.isRemoved() && row.claims().stream().allMatch((claim) -> this.member.isDown(claim.member()));
     }
 
-    /** Fail a stop because the child does not exist or was already stopped. */
-    private void notFound(ChildKey key, Stop stop) {
-        stop.call.errors.add(new ChildError.NotFound(key));
-        close(key, stop);
+    private void fail(Stop stop, ChildError error) {
+        stop.call.errors.add(error);
+        close(error.key(), stop);
     }
 
     private void stopped(ChildKey key, Stop stop) {
@@ -285,7 +285,7 @@ final class StopRequests {
                 stop.removedAt = this.member.now();
             }
             else if (stop.holders == null) {
-                notFound(key, stop);
+                fail(stop, new ChildError.NotFound(key));
             }
         }
     }
@@ -298,7 +298,7 @@ final class StopRequests {
      */
     private void onStartedAgain(ChildKey key, Stop stop) {
         if (stop.inDoubt && stop.before.isEmpty()) {
-            notFound(key, stop);
+            fail(stop, new ChildError.NotFound(key));
         }
         else if (stop.inDoubt) {
             stop.holders = stop.before;
@@ -323,8 +323,7 @@ final class StopRequests {
     void onRejected(ChildKey key, String reason) {
         for (Stop stop : List.copyOf(this.byKey.getOrDefault(key, List.of()))) {
             if (stop.holders == null) {
-                stop.call.errors.add(new ChildError.NotStored(key, reason));
-                close(key, stop);
+                fail(stop, new ChildError.NotStored(key, reason));
             }
         }
     }
@@ -332,18 +331,14 @@ final class StopRequests {
     private void expire(long request) {
         Pending pending = this.pending.get(request);
         if (pending != null) {
-            Map.copyOf(pending.open).keySet().stream().sorted().forEach((key) -> timeOut(pending, key));
+            new TreeMap<>(pending.open).forEach(this::timeOut);
         }
     }
 
-    private void timeOut(Pending pending, ChildKey key) {
-        Stop stop = pending.open.get(key);
-        if (stop != null) {
-            String waitedFor = (stop.holders == null) ? "the registry map"
-                    : String.join(", ", stop.holders.stream().map(MemberId::value).toList());
-            pending.errors.add(new ChildError.TimedOut(key, waitedFor));
-            close(key, stop);
-        }
+    private void timeOut(ChildKey key, Stop stop) {
+        String waitedFor = (stop.holders == null) ? "the registry map"
+                : String.join(", ", stop.holders.stream().map(MemberId::value).toList());
+        fail(stop, new ChildError.TimedOut(key, waitedFor));
     }
 
     private void close(ChildKey key, Stop stop) {
