@@ -21,12 +21,8 @@ public record LoadSampling(Duration interval, int history, double decay) {
      */
     public LoadSampling {
         Values.requirePositive("push-interval", interval);
-        if (history < 1 || history > 10_000) {
-            throw new IllegalArgumentException("max-history-size: " + history + " (expected: 1 to 10,000)");
-        }
-        if (!(decay > 0 && decay <= 1)) {
-            throw new IllegalArgumentException("weight-decay-factor: " + decay + " (expected: more than 0, at most 1)");
-        }
+        Values.check(history >= 1 && history <= 10_000, "max-history-size", history, "1 to 10,000");
+        Values.check(decay > 0 && decay <= 1, "weight-decay-factor", decay, "more than 0, at most 1");
     }
 
 }

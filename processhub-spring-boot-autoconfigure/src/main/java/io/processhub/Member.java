@@ -106,9 +106,7 @@ public record Member(MemberId id, String node, String name, double weight, Map<S
      * @throws IllegalArgumentException if the weight is out of range
      */
     public Member {
-        if (!(weight > 0 && weight <= 1000)) {
-            throw new IllegalArgumentException("weight: " + weight + " (expected: more than 0, at most 1000)");
-        }
+        Values.check(weight > 0 && weight <= 1000, "weight", weight, "more than 0, at most 1000");
         labels = Values.sorted(labels);
         // Members that run an earlier ProcessHub version do not send a place.
         place = place.isEmpty() ? name : place;

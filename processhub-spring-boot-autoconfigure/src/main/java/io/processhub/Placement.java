@@ -24,9 +24,7 @@ public record Placement(Map<String, String> labels, List<String> members) {
     public Placement {
         labels = Values.sorted(labels);
         members = List.copyOf(members);
-        if (members.stream().distinct().count() < members.size()) {
-            throw new IllegalArgumentException("members: " + members + " (expected: no duplicates)");
-        }
+        Values.check(members.stream().distinct().count() == members.size(), "members", members, "no duplicates");
         members.forEach((member) -> Values.requireWellFormed("member", member));
     }
 

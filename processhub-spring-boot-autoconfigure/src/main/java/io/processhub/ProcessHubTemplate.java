@@ -30,28 +30,27 @@ public class ProcessHubTemplate implements ProcessHubOperations {
 
     @Override
     public CompletableFuture<StartResult> startAll(Collection<ChildSpec> specs, StartOptions options) {
-        requireNotEmpty(specs, "specs");
-        Map<ChildKey, ChildSpec> unique = new LinkedHashMap<>();
         List<ChildError> duplicates = new ArrayList<>();
-        for (ChildSpec spec : specs) {
-            if (unique.putIfAbsent(spec.key(), merged(spec, options)) != null) {
-                duplicates.add(new ChildError.Duplicate(spec.key()));
-            }
-        }
-        return this.hub.start(List.copyOf(unique.values()), duplicates, options);
+        List<ChildSpec> merged = specs.stream().map((spec) -> merged(spec, options)).toList();
+        return this.hub.start(distinct(merged, duplicates), duplicates, options);
     }
 
     @Override
     public CompletableFuture<UpdateResult> updateAll(Collection<ChildSpec> specs) {
-        requireNotEmpty(specs, "specs");
-        Map<ChildKey, ChildSpec> unique = new LinkedHashMap<>();
         List<ChildError> duplicates = new ArrayList<>();
+        return this.hub.update(distinct(specs, duplicates), duplicates);
+    }
+
+    /** Return the first spec of each child, and add an error for each further one. */
+    private static List<ChildSpec> distinct(Collection<ChildSpec> specs, List<ChildError> duplicates) {
+        Values.check(!specs.isEmpty(), "specs", "empty", "at least one");
+        Map<ChildKey, ChildSpec> unique = new LinkedHashMap<>();
         for (ChildSpec spec : specs) {
             if (unique.putIfAbsent(spec.key(), spec) != null) {
                 duplicates.add(new ChildError.Duplicate(spec.key()));
             }
         }
-        return this.hub.update(List.copyOf(unique.values()), duplicates);
+        return List.copyOf(unique.values());
     }
 
     private static ChildSpec merged(ChildSpec spec, StartOptions options) {
@@ -117,14 +116,8 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     private static List<ChildKey> distinctKeys(Collection<String> ids) {
-        requireNotEmpty(ids, "ids");
+        Values.check(!ids.isEmpty(), "ids", "empty", "at least one");
         return ids.stream().map(ChildKey::of).distinct().toList();
-    }
-
-    private static void requireNotEmpty(Collection<?> values, String name) {
-        if (values.isEmpty()) {
-            throw new IllegalArgumentException(name + ": empty (expected: at least one)");
-        }
     }
 
     @Override
@@ -314,9 +307,7 @@ public class ProcessHubTemplate implements ProcessHubOperations {
 
     @Override
     public void resetClusterSize(int members) {
-        if (members < 1) {
-            throw new IllegalArgumentException("members: " + members + " (expected: 1 or more)");
-        }
+        Values.check(members >= 1, "members", members, "1 or more");
         this.hub.resetClusterSize(members);
     }
 

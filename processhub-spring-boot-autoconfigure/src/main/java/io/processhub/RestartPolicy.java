@@ -102,9 +102,7 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
      * range
      */
     public RestartPolicy {
-        if (maxRestarts < 0) {
-            throw new IllegalArgumentException("max-restarts: " + maxRestarts + " (expected: 0 or more)");
-        }
+        Values.check(maxRestarts >= 0, "max-restarts", maxRestarts, "0 or more");
         Values.requirePositive("within", within);
     }
 
@@ -158,13 +156,8 @@ public record RestartPolicy(Mode mode, int maxRestarts, Duration within, Backoff
                 throw new IllegalArgumentException(
                         "backoff.initial: " + initial + " (expected: between 0 and backoff.max, " + max + ")");
             }
-            if (!(multiplier >= 1 && multiplier <= 1000)) {
-                throw new IllegalArgumentException(
-                        "backoff.multiplier: " + multiplier + " (expected: between 1 and 1000)");
-            }
-            if (!(jitter >= 0 && jitter <= 1)) {
-                throw new IllegalArgumentException("backoff.jitter: " + jitter + " (expected: between 0 and 1)");
-            }
+            Values.check(multiplier >= 1 && multiplier <= 1000, "backoff.multiplier", multiplier, "between 1 and 1000");
+            Values.check(jitter >= 0 && jitter <= 1, "backoff.jitter", jitter, "between 0 and 1");
         }
 
     }

@@ -27,11 +27,16 @@ final class Values {
     private Values() {
     }
 
+    /** Reject an invalid value with a message that names it and what is expected. */
+    static void check(boolean valid, String name, Object value, String expected) {
+        if (!valid) {
+            throw new IllegalArgumentException(name + ": " + value + " (expected: " + expected + ")");
+        }
+    }
+
     /** Reject a duration that is not positive or exceeds a year. */
     static void requirePositive(String name, Duration value) {
-        if (!value.isPositive() || value.compareTo(MAX_DURATION) > 0) {
-            throw new IllegalArgumentException(name + ": " + value + " (expected: more than 0, at most 365 days)");
-        }
+        check(value.isPositive() && value.compareTo(MAX_DURATION) <= 0, name, value, "more than 0, at most 365 days");
     }
 
     /**

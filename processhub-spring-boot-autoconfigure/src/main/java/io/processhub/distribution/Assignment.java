@@ -9,7 +9,9 @@ import java.util.Map;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
+import io.processhub.DistributionContext;
 import io.processhub.Member;
+import io.processhub.MemberId;
 
 /**
  * Assigns children to members with spare capacity, in three steps:
@@ -24,19 +26,7 @@ import io.processhub.Member;
  * Children are processed in a fixed order, regardless of the input order, so adding or
  * removing one child affects few others.
  */
-final class Assignment {
-
-    private final Rings.RingLookup rings;
-
-    private final MemberCapacity capacity;
-
-    private final int copies;
-
-    Assignment(Rings.RingLookup rings, MemberCapacity capacity, int copies) {
-        this.rings = rings;
-        this.capacity = capacity;
-        this.copies = copies;
-    }
+record Assignment(Rings.RingLookup rings, MemberCapacity capacity, int copies) {
 
     /** Looks up the members that a child is currently on. */
     @FunctionalInterface
@@ -44,6 +34,22 @@ final class Assignment {
 
         /** Return the members that have claimed the child and still accept children. */
         List<Member> of(ChildKey key);
+
+        /** Look up the members that have claimed a child and still accept children. */
+        static Holdings in(DistributionContext context) {
+            Map<MemberId, Member> here = new HashMap<>();
+            context.members().forEach((member) -> here.put(member.id(), member));
+            return (key) -> {
+                List<Member> holders = new ArrayList<>(1);
+                for (MemberId id : context.holders(key)) {
+                    Member member = here.get(id);
+                    if (member != null) {
+                        holders.add(member);
+                    }
+                }
+                return holders;
+            };
+        }
 
     }
 

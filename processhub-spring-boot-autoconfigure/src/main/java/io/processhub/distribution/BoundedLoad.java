@@ -80,8 +80,7 @@ public final class BoundedLoad implements DistributionStrategy {
         Map<ChildKey, ChildSpec> all = LinkedHashMap.newLinkedHashMap(context.children().size() + specs.size());
         context.children().forEach((spec) -> all.put(spec.key(), spec));
         specs.forEach((spec) -> all.put(spec.key(), spec));
-        return assign(specs, all.values(), context.members(), context.copies(),
-                new Holders(context, context.members()));
+        return assign(specs, all.values(), context.members(), context.copies(), Assignment.Holdings.in(context));
     }
 
     private Map<ChildKey, List<Member>> assign(Collection<ChildSpec> specs, Collection<ChildSpec> all,

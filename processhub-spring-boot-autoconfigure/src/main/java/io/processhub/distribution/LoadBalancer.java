@@ -82,8 +82,7 @@ public final class LoadBalancer implements DistributionStrategy {
     @Override
     public Map<ChildKey, List<Member>> owners(Collection<ChildSpec> specs, DistributionContext context) {
         ToDoubleFunction<Member> share = (member) -> member.weight() * share(context.load(member.id()));
-        Assignment.Holdings holders = this.rebalanceOnJoin ? (key) -> List.of()
-                : new Holders(context, context.members());
+        Assignment.Holdings holders = this.rebalanceOnJoin ? (key) -> List.of() : Assignment.Holdings.in(context);
         return draw(specs, context.members(), context.copies(), share, holders);
     }
 

@@ -1,6 +1,7 @@
 package io.processhub.distribution;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -64,8 +65,8 @@ final class Ring {
         if (this.points.length == 0) {
             return List.of();
         }
-        int first = pointAfter(TextHash.of(key.value()));
-        return (copies == 1) ? this.single.get(place(first)) : distinctFrom(first, copies);
+        return (copies == 1) ? this.single.get(place(pointAfter(key)))
+                : List.copyOf(owners(key, Math.min(copies, this.members.size()), (_) -> true));
     }
 
     /** Return the fraction of the ring that belongs to each member. */
@@ -91,7 +92,7 @@ final class Ring {
     List<Member> owners(ChildKey key, int copies, Predicate<Member> room) {
         List<Member> owners = new ArrayList<>(copies);
         Set<Member> full = new HashSet<>();
-        int first = (this.points.length == 0) ? 0 : pointAfter(TextHash.of(key.value()));
+        int first = pointAfter(key);
         for (int i = 0; i < this.points.length && owners.size() < copies
                 && owners.size() + full.size() < this.members.size(); i++) {
             Member member = this.members.get(place((first + i) % this.points.length));
@@ -106,31 +107,10 @@ final class Ring {
         return (int) (this.points[point] & this.placeBits);
     }
 
-    private int pointAfter(long hash) {
-        int low = 0;
-        int high = this.points.length;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (this.points[middle] < hash) {
-                low = middle + 1;
-            }
-            else {
-                high = middle;
-            }
-        }
-        return (low == this.points.length) ? 0 : low;
-    }
-
-    private List<Member> distinctFrom(int first, int copies) {
-        int wanted = Math.min(copies, this.members.size());
-        List<Member> owners = new ArrayList<>(wanted);
-        for (int i = first; owners.size() < wanted; i = (i + 1) % this.points.length) {
-            Member member = this.members.get(place(i));
-            if (!owners.contains(member)) {
-                owners.add(member);
-            }
-        }
-        return List.copyOf(owners);
+    private int pointAfter(ChildKey key) {
+        int found = Arrays.binarySearch(this.points, TextHash.of(key.value()));
+        int point = (found >= 0) ? found : -found - 1;
+        return (point == this.points.length) ? 0 : point;
     }
 
 }

@@ -46,13 +46,7 @@ public final class ColdSwap implements MigrationStrategy {
      * maxDeferTime} is negative
      */
     public ColdSwap(int maxConcurrentMoves, boolean handsOver, Duration maxDeferTime) {
-        if (maxDeferTime.isNegative()) {
-            throw new IllegalArgumentException("max-defer-time: " + maxDeferTime + " (expected: 0 or more)");
-        }
-        if (maxConcurrentMoves < 1) {
-            throw new IllegalArgumentException(
-                    "max-concurrent-moves: " + maxConcurrentMoves + " (expected: 1 or more)");
-        }
+        HotSwap.checkLimits(maxDeferTime, maxConcurrentMoves);
         this.maxConcurrentMoves = maxConcurrentMoves;
         this.handsOver = handsOver;
         this.maxDeferTime = maxDeferTime;

@@ -33,13 +33,7 @@ public record HotSwap(Duration retention, boolean handsOver, Duration timeout, D
     public HotSwap {
         positive("retention", retention);
         positive("child-migration-timeout", timeout);
-        if (maxDeferTime.isNegative()) {
-            throw new IllegalArgumentException("max-defer-time: " + maxDeferTime + " (expected: 0 or more)");
-        }
-        if (maxConcurrentMoves < 1) {
-            throw new IllegalArgumentException(
-                    "max-concurrent-moves: " + maxConcurrentMoves + " (expected: 1 or more)");
-        }
+        checkLimits(maxDeferTime, maxConcurrentMoves);
     }
 
     /**
@@ -50,6 +44,16 @@ public record HotSwap(Duration retention, boolean handsOver, Duration timeout, D
     public HotSwap(boolean handsOver) {
         this(Duration.ofSeconds(5), handsOver, Duration.ofSeconds(10), Duration.ofMinutes(10),
                 DEFAULT_MAX_CONCURRENT_MOVES);
+    }
+
+    static void checkLimits(Duration maxDeferTime, int maxConcurrentMoves) {
+        if (maxDeferTime.isNegative()) {
+            throw new IllegalArgumentException("max-defer-time: " + maxDeferTime + " (expected: 0 or more)");
+        }
+        if (maxConcurrentMoves < 1) {
+            throw new IllegalArgumentException(
+                    "max-concurrent-moves: " + maxConcurrentMoves + " (expected: 1 or more)");
+        }
     }
 
     private static void positive(String name, Duration value) {
