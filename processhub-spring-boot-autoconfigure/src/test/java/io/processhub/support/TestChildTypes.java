@@ -183,7 +183,7 @@ public final class TestChildTypes implements ChildTypes {
         }
 
         @Override
-        public ChildProcess<@Nullable Object> process() {
+        public Object bean() {
             return (this.bean != null) ? this.bean : this;
         }
 

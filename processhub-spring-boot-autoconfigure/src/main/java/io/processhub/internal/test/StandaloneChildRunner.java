@@ -412,14 +412,10 @@ public final class StandaloneChildRunner {
         Instant alarm = (timer != null) ? timer.next() : null;
         // Keep an entity active while its alarm is retried, because no poller tracks the
         // backoff here.
-        if (passivation == null || alarm != null && (!alarm.isAfter(passivation.idleAt()) || isAlarmDue())) {
+        if (passivation == null || alarm != null && (!alarm.isAfter(passivation.idleAt()) || isDue(alarm()))) {
             return alarm;
         }
         return passivation.idleAt();
-    }
-
-    private boolean isAlarmDue() {
-        return isDue(alarm());
     }
 
     private boolean isDue(@Nullable Instant time) {
@@ -592,7 +588,6 @@ public final class StandaloneChildRunner {
         }
 
         @Override
-        @SuppressWarnings("unchecked")
         public Instance create(ChildSpec spec) {
             Object decoded = this.format.decode(encode(spec), this.args);
             EarlyContext context = new EarlyContext(spec, decoded, this.bean.ownedType());
@@ -607,11 +602,6 @@ public final class StandaloneChildRunner {
                 @Override
                 public void begin(ChildContext<@Nullable Object> child) {
                     context.begin(OneType.this.bean.decorator().apply(child));
-                }
-
-                @Override
-                public ChildProcess<@Nullable Object> process() {
-                    return (ChildProcess<@Nullable Object>) instance;
                 }
 
                 @Override

@@ -38,7 +38,8 @@ public final class ArgsError {
 
     /** Describe why an object cannot be serialized as JSON. */
     static String ofObject(Object args, JacksonException ex) {
-        return args.getClass().getName() + " cannot be serialized as JSON: " + location(ex, ": ") + rootMessage(ex);
+        return args.getClass().getName() + " cannot be serialized as JSON: " + location(ex.getPath(), ": ")
+                + rootMessage(ex);
     }
 
     /** Describe why a string is not valid JSON or does not match a type. */
@@ -52,13 +53,13 @@ public final class ArgsError {
     }
 
     private static String of(JsonNode tree, Class<?> type, JacksonException ex) {
-        String path = location(ex, "");
+        String path = location(ex.getPath(), "");
         if (ex instanceof UnrecognizedPropertyException unknown) {
             return unknown(path, unknown.getPropertyName(),
                     unknown.getKnownPropertyIds().stream().map(String::valueOf).sorted().toList());
         }
         Throwable thrown = ownFailure(ex);
-        JsonNode value = valueAt(tree, ex);
+        JsonNode value = valueAt(tree, ex.getPath());
         String misspelt = (thrown != null && path.isEmpty() || value.isMissingNode()) ? misspelt(tree, type, ex) : null;
         if (misspelt != null) {
             return misspelt;
@@ -141,10 +142,6 @@ public final class ArgsError {
         return cause;
     }
 
-    private static String location(JacksonException ex, String end) {
-        return location(ex.getPath(), end);
-    }
-
     private static String location(List<JacksonException.Reference> steps, String end) {
         StringBuilder path = new StringBuilder();
         for (JacksonException.Reference step : steps) {
@@ -156,10 +153,6 @@ public final class ArgsError {
             }
         }
         return path.isEmpty() ? "" : path + end;
-    }
-
-    private static JsonNode valueAt(JsonNode tree, JacksonException ex) {
-        return valueAt(tree, ex.getPath());
     }
 
     private static JsonNode valueAt(JsonNode tree, List<JacksonException.Reference> steps) {

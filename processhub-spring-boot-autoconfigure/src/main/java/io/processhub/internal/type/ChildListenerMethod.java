@@ -27,16 +27,22 @@ final class ChildListenerMethod {
     private ChildListenerMethod() {
     }
 
-    private static void invoke(Object bean, ChildInbox inbox, Method method, Supplier<@Nullable Object> invocation,
-            Consumer<Object> results) {
-        // Rejects a private method of a proxy, as Spring does for other beans.
-        AopUtils.selectInvocableMethod(method, bean.getClass());
-        ScopedValue.where(TARGET, bean).run(() -> {
-            Object result = invocation.get();
-            if (result != null) {
-                results.accept(ReactiveReturnAdapter.observe(result, inbox::continuesUntil));
-            }
-        });
+    /** The running children whose beans are of one class. */
+    private record Receivers(ChildEventListeners.ChildBean child, Class<?> type) {
+
+        void deliver(Method method, Supplier<@Nullable Object> invocation, Consumer<Object> results) {
+            this.child.deliver(this.type, method.getName(), (bean, inbox) -> {
+                // Rejects a private method of a proxy, as Spring does for other beans.
+                AopUtils.selectInvocableMethod(method, bean.getClass());
+                ScopedValue.where(TARGET, bean).run(() -> {
+                    Object result = invocation.get();
+                    if (result != null) {
+                        results.accept(ReactiveReturnAdapter.observe(result, inbox::continuesUntil));
+                    }
+                });
+            });
+        }
+
     }
 
     record Factory(ChildEventListeners.ChildBean child) implements EventListenerFactory {
@@ -57,14 +63,11 @@ final class ChildListenerMethod {
 
     private static final class Plain extends ApplicationListenerMethodAdapter {
 
-        private final ChildEventListeners.ChildBean child;
-
-        private final Class<?> type;
+        private final Receivers receivers;
 
         Plain(ChildEventListeners.ChildBean child, String beanName, Class<?> type, Method method) {
             super(beanName, type, method);
-            this.child = child;
-            this.type = type;
+            this.receivers = new Receivers(child, type);
         }
 
         @Override
@@ -79,8 +82,7 @@ final class ChildListenerMethod {
 
         @Override
         protected @Nullable Object doInvoke(@Nullable Object... args) {
-            this.child.deliver(this.type, getTargetMethod().getName(), (bean, inbox) -> invoke(bean, inbox,
-                    getTargetMethod(), () -> super.doInvoke(args), this::handleResult));
+            this.receivers.deliver(getTargetMethod(), () -> super.doInvoke(args), this::handleResult);
             return null;
         }
 
@@ -92,14 +94,11 @@ final class ChildListenerMethod {
      */
     private static final class Transactional extends TransactionalApplicationListenerMethodAdapter {
 
-        private final ChildEventListeners.ChildBean child;
-
-        private final Class<?> type;
+        private final Receivers receivers;
 
         Transactional(ChildEventListeners.ChildBean child, String beanName, Class<?> type, Method method) {
             super(beanName, type, method);
-            this.child = child;
-            this.type = type;
+            this.receivers = new Receivers(child, type);
         }
 
         @Override
@@ -114,8 +113,7 @@ final class ChildListenerMethod {
 
         @Override
         protected @Nullable Object doInvoke(@Nullable Object... args) {
-            this.child.deliver(this.type, getTargetMethod().getName(), (bean, inbox) -> invoke(bean, inbox,
-                    getTargetMethod(), () -> super.doInvoke(args), this::handleResult));
+            this.receivers.deliver(getTargetMethod(), () -> super.doInvoke(args), this::handleResult);
             return null;
         }
 

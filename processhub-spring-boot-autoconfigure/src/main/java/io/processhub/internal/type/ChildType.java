@@ -57,7 +57,7 @@ import org.springframework.util.StringUtils;
  * @param retention the retention of an entity type, or null if it has none
  * @param worksUncalled see {@link ChildTypes#worksUncalled}
  */
-record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
+public record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
         ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
         @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled) {
 

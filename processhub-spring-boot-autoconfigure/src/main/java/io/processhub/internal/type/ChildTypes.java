@@ -26,6 +26,11 @@ public interface ChildTypes {
     /** Return the sorted names of the child types. */
     List<String> names();
 
+    /** Return the definition of a type, or null if this member does not know it. */
+    default @Nullable ChildType definition(String type) {
+        return null;
+    }
+
     /** Return the codec for the values that these types exchange between members. */
     default ValueJson json() {
         return ValueJson.PLAIN;
@@ -57,7 +62,8 @@ public interface ChildTypes {
      * does not know the type.
      */
     default boolean hasState(String type) {
-        return true;
+        ChildType known = definition(type);
+        return known == null || known.mayHaveState();
     }
 
     /**
@@ -65,7 +71,8 @@ public interface ChildTypes {
      * not know the type.
      */
     default boolean surelyHasState(String type) {
-        return false;
+        ChildType known = definition(type);
+        return known != null && known.hasState();
     }
 
     /**
@@ -73,12 +80,14 @@ public interface ChildTypes {
      * threads; {@code false} if this member does not know the type.
      */
     default boolean isCpuBound(String type) {
-        return false;
+        ChildType known = definition(type);
+        return known != null && known.annotation().computes();
     }
 
     /** Return the idle timeout of an entity type, or null for any other type. */
     default @Nullable Duration idleTimeout(String type) {
-        return null;
+        ChildType known = definition(type);
+        return (known != null) ? known.idleTimeout() : null;
     }
 
     /**
@@ -86,12 +95,14 @@ public interface ChildTypes {
      * that its active entities must continue after a move.
      */
     default boolean worksUncalled(String type) {
-        return false;
+        ChildType known = definition(type);
+        return known != null && known.worksUncalled();
     }
 
     /** Return whether a type is known to implement {@link AlarmListener}. */
     default boolean hasAlarms(String type) {
-        return false;
+        ChildType known = definition(type);
+        return known != null && known.hasAlarms();
     }
 
     /**
@@ -99,7 +110,8 @@ public interface ChildTypes {
      * false} only if the type is known to have opted out.
      */
     default boolean isDurable(String type) {
-        return true;
+        ChildType known = definition(type);
+        return known == null || known.annotation().durable();
     }
 
     /**
@@ -107,7 +119,8 @@ public interface ChildTypes {
      * known to have one.
      */
     default @Nullable Type stateType(String type) {
-        return null;
+        ChildType known = definition(type);
+        return (known != null) ? known.stateType() : null;
     }
 
     /**
@@ -115,17 +128,20 @@ public interface ChildTypes {
      * know it.
      */
     default @Nullable ResolvableType beanType(String type) {
-        return null;
+        ChildType known = definition(type);
+        return (known != null) ? known.declared() : null;
     }
 
     /** Return the retention of an entity type, or null if it has none. */
     default @Nullable Duration retention(String type) {
-        return null;
+        ChildType known = definition(type);
+        return (known != null) ? known.retention() : null;
     }
 
     /** Return whether a call may begin before the previous one has been committed. */
     default boolean isPipelined(String type) {
-        return false;
+        ChildType known = definition(type);
+        return known != null && known.annotation().pipelined();
     }
 
     /** Return the entity types that implement an interface. */
@@ -156,11 +172,12 @@ public interface ChildTypes {
          * Return the bean as a {@link ChildProcess}. Call this method only if
          * {@link #hasRun()} returns {@code true}.
          */
-        ChildProcess<@Nullable Object> process();
-
-        default Object bean() {
-            return process();
+        @SuppressWarnings("unchecked")
+        default ChildProcess<@Nullable Object> process() {
+            return (ChildProcess<@Nullable Object>) bean();
         }
+
+        Object bean();
 
         default boolean hasRun() {
             return bean() instanceof ChildProcess;

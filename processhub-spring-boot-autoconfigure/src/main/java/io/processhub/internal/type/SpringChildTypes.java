@@ -1,7 +1,6 @@
 package io.processhub.internal.type;
 
 import java.lang.reflect.Type;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +9,6 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 import io.processhub.ChildContext;
-import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.ChildSpecCustomizer;
 import io.processhub.HubProcess;
@@ -361,69 +359,8 @@ public final class SpringChildTypes
     }
 
     @Override
-    public boolean hasState(String type) {
-        ChildType known = this.types.get(type);
-        return known == null || known.mayHaveState();
-    }
-
-    @Override
-    public boolean surelyHasState(String type) {
-        ChildType known = this.types.get(type);
-        return known != null && known.hasState();
-    }
-
-    @Override
-    public boolean isCpuBound(String type) {
-        ChildType known = this.types.get(type);
-        return known != null && known.annotation().computes();
-    }
-
-    @Override
-    public @Nullable Duration idleTimeout(String type) {
-        ChildType known = this.types.get(type);
-        return (known != null) ? known.idleTimeout() : null;
-    }
-
-    @Override
-    public @Nullable Type stateType(String type) {
-        ChildType known = this.types.get(type);
-        return (known != null) ? known.stateType() : null;
-    }
-
-    @Override
-    public @Nullable ResolvableType beanType(String type) {
-        ChildType known = this.types.get(type);
-        return (known != null) ? known.declared() : null;
-    }
-
-    @Override
-    public @Nullable Duration retention(String type) {
-        ChildType known = this.types.get(type);
-        return (known != null) ? known.retention() : null;
-    }
-
-    @Override
-    public boolean isPipelined(String type) {
-        ChildType known = this.types.get(type);
-        return known != null && known.annotation().pipelined();
-    }
-
-    @Override
-    public boolean worksUncalled(String type) {
-        ChildType known = this.types.get(type);
-        return known != null && known.worksUncalled();
-    }
-
-    @Override
-    public boolean hasAlarms(String type) {
-        ChildType known = this.types.get(type);
-        return known != null && known.hasAlarms();
-    }
-
-    @Override
-    public boolean isDurable(String type) {
-        ChildType known = this.types.get(type);
-        return known == null || known.annotation().durable();
+    public @Nullable ChildType definition(String type) {
+        return this.types.get(type);
     }
 
     @Override
@@ -452,9 +389,8 @@ public final class SpringChildTypes
         return (child != null) ? child.subscribe(inbox) : ChildTypes.super.subscribe(type, inbox);
     }
 
-    private ChildEventListeners.@Nullable ChildBean subscriptions(@Nullable ChildType type) {
-        return (type != null && type.beans() == this.beans && this.listeners != null)
-                ? this.listeners.find(type.beanName()) : null;
+    private ChildEventListeners.@Nullable ChildBean subscriptions(ChildType type) {
+        return (type.beans() == this.beans && this.listeners != null) ? this.listeners.find(type.beanName()) : null;
     }
 
     private final class BeanInstance implements Instance {
@@ -471,12 +407,6 @@ public final class SpringChildTypes
             this.childType = childType;
             this.bean = bean;
             this.context = context;
-        }
-
-        @Override
-        @SuppressWarnings("unchecked")
-        public ChildProcess<@Nullable Object> process() {
-            return (ChildProcess<@Nullable Object>) this.bean;
         }
 
         @Override
