@@ -5,24 +5,29 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.AlarmListener;
 import io.processhub.internal.chain.Kind;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.LocalTask;
 import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.RecentFailure;
 import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.time.Backoff;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Invokes a child's {@code onAlarm} method when its alarm is due. The invocation is
  * queued in the child's mailbox like a call. This class is thread-safe.
  */
 public final class AlarmTimer {
+
+    private static final Logger log = EscapingLogger.of(AlarmTimer.class);
 
     /** How long an alarm waits that was not executed, usually because of a move. */
     private static final long REJECTED_DELAY = Duration.ofMillis(500).toNanos();
@@ -35,9 +40,7 @@ public final class AlarmTimer {
 
     private final Admission admission;
 
-    private final AlarmFailures failures;
-
-    private final AtomicInteger consecutiveFailures = new AtomicInteger();
+    private final RecentFailure failures;
 
     private volatile boolean queued;
 
@@ -45,11 +48,9 @@ public final class AlarmTimer {
 
     private volatile boolean attempted;
 
-    private volatile Duration delay = Duration.ZERO;
+    private volatile Retry retry = new Retry(0, Instant.MIN);
 
-    private volatile Instant notBefore = Instant.MIN;
-
-    AlarmTimer(TimedChild incarnation, InstantSource clock, Admission admission, AlarmFailures failures) {
+    AlarmTimer(TimedChild incarnation, InstantSource clock, Admission admission, RecentFailure failures) {
         this.admission = admission;
         this.failures = failures;
         this.incarnation = incarnation;
@@ -75,11 +76,11 @@ public final class AlarmTimer {
         if (alarm == null) {
             return AlarmStatus.NONE;
         }
-        if (!this.queued && !now.isBefore(this.notBefore)) {
+        if (!this.queued && !now.isBefore(this.retry.notBefore())) {
             this.queued = true;
             this.admission.work().execute(this.admission.kind(), type(), this::submit);
         }
-        if (!this.delay.isZero()) {
+        if (isFailing()) {
             return new AlarmStatus(Duration.ZERO, 1, null);
         }
         return this.running ? AlarmStatus.NONE : new AlarmStatus(Duration.between(alarm, now), 0, null);
@@ -119,13 +120,18 @@ public final class AlarmTimer {
 
     /** Return whether the last attempt failed and the next has not begun. */
     boolean awaitsRetry() {
-        return !this.delay.isZero() && !this.running;
+        return isFailing() && !this.running;
+    }
+
+    private boolean isFailing() {
+        return this.retry.failures() > 0;
     }
 
     /** Return when the alarm is next delivered, or null if none is set. */
     public @Nullable Instant next() {
         Instant alarm = this.incarnation.state().alarm();
-        return (alarm != null && alarm.isBefore(this.notBefore)) ? this.notBefore : alarm;
+        Instant notBefore = this.retry.notBefore();
+        return (alarm != null && alarm.isBefore(notBefore)) ? notBefore : alarm;
     }
 
     /**
@@ -149,7 +155,7 @@ public final class AlarmTimer {
                 unit.handlesAlarm(due);
                 ((AlarmListener) bean).onAlarm();
                 unit.flush();
-                this.delay = Duration.ZERO;
+                this.retry = new Retry(0, this.retry.notBefore());
             }
         }
         catch (Throwable ex) {
@@ -161,24 +167,27 @@ public final class AlarmTimer {
     }
 
     private void retryLater(Throwable failure) {
-        this.delay = RETRIES
-            .delay(this.consecutiveFailures.updateAndGet((count) -> this.delay.isZero() ? 1 : count + 1));
-        this.notBefore = this.clock.instant().plus(this.delay);
-        this.failures.report(this.incarnation.state().child(), failure);
+        int count = this.retry.failures() + 1;
+        this.retry = new Retry(count, this.clock.instant().plus(RETRIES.delay(count)));
+        StateBinding.Child child = this.incarnation.state().child();
+        this.failures.record(child.key() + ": " + FailureText.withRoot(failure));
+        // An outage of another service fails thousands of alarms at once.
+        if (child.failures().isFirst(child.key(), child.type(), "failed in onAlarm", failure)) {
+            log.warn("The alarm of child {} failed; it is retried after a delay that grows from 1 s to 1 min.",
+                    child.key(), failure);
+        }
     }
 
     /** The retry state of a failing alarm, which outlasts a restart of its child. */
-    record Retry(int failures, Duration delay, Instant notBefore) {
+    record Retry(int failures, Instant notBefore) {
     }
 
     @Nullable Retry backoff() {
-        return this.delay.isZero() ? null : new Retry(this.consecutiveFailures.get(), this.delay, this.notBefore);
+        return isFailing() ? this.retry : null;
     }
 
     void resume(Retry backoff) {
-        this.consecutiveFailures.set(backoff.failures());
-        this.delay = backoff.delay();
-        this.notBefore = backoff.notBefore();
+        this.retry = backoff;
     }
 
     /** Where alarms wait for their turn. In a mailbox, they would delay calls. */

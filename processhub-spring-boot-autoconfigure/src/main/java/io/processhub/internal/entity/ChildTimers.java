@@ -47,7 +47,7 @@ public final class ChildTimers {
 
     private final RecentFailure failedActivation = new RecentFailure();
 
-    private final AlarmFailures failures = new AlarmFailures();
+    private final RecentFailure failedAlarm = new RecentFailure();
 
     private volatile AlarmStatus status = AlarmStatus.NONE;
 
@@ -75,7 +75,7 @@ public final class ChildTimers {
     }
 
     public void addAlarm(TimedChild incarnation) {
-        AlarmTimer timer = new AlarmTimer(incarnation, this.settings.clock(), this.dispatcher, this.failures);
+        AlarmTimer timer = new AlarmTimer(incarnation, this.settings.clock(), this.dispatcher, this.failedAlarm);
         AlarmTimer.Retry backoff = this.backoffs.remove(incarnation.key());
         if (backoff != null) {
             timer.resume(backoff);
@@ -125,7 +125,7 @@ public final class ChildTimers {
 
     /** Return the condition of the alarms of this member's children. */
     public AlarmStatus alarms() {
-        return new AlarmStatus(Duration.ZERO, 0, this.failures.recent()).plus(this.status);
+        return new AlarmStatus(Duration.ZERO, 0, this.failedAlarm.get()).plus(this.status);
     }
 
     private synchronized boolean check() {
