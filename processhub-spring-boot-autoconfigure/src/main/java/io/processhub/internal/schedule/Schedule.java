@@ -1,6 +1,5 @@
 package io.processhub.internal.schedule;
 
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.DateTimeException;
@@ -29,8 +28,8 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
+import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /**
  * A validated {@link HubScheduled} annotation and its method.
@@ -50,7 +49,7 @@ record Schedule(String name, String hub, Timetable timetable, HubScheduled annot
             EmbeddedValueResolver resolver = new EmbeddedValueResolver(beans);
             UnaryOperator<String> resolve = (text) -> String.valueOf(resolver.resolveStringValue(text)).strip();
             String name = resolve.apply(annotation.name());
-            require(name.matches("[\\p{L}\\p{N}._-]{1,200}"),
+            Assert.isTrue(name.matches("[\\p{L}\\p{N}._-]{1,200}"),
                     "its name '" + name + "' must consist of 1 to 200 letters, digits, dots, underscores and hyphens");
             requireInvocable(beanName, method, beans);
             Timetable timetable = timetable(annotation, resolve);
@@ -73,28 +72,24 @@ record Schedule(String name, String hub, Timetable timetable, HubScheduled annot
         return ClassUtils.getQualifiedMethodName(method);
     }
 
-    private static void require(boolean condition, String problem) {
-        if (!condition) {
-            throw new IllegalArgumentException(problem);
-        }
-    }
-
     private static void requireInvocable(String beanName, Method method, ConfigurableListableBeanFactory beans) {
-        require(beans.isSingleton(beanName), "its bean '" + beanName + "' must be a singleton");
-        require(method.getReturnType() == void.class && !KotlinDetector.isSuspendingFunction(method)
-                && !AnnotatedElementUtils.hasAnnotation(method, Async.class)
-                && !AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class),
+        Assert.isTrue(beans.isSingleton(beanName), "its bean '" + beanName + "' must be a singleton");
+        Assert.isTrue(
+                method.getReturnType() == void.class && !KotlinDetector.isSuspendingFunction(method)
+                        && !AnnotatedElementUtils.hasAnnotation(method, Async.class)
+                        && !AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class),
                 "it must return void and must not be asynchronous, because the hub has to know when a run has ended");
-        require(method.getParameterCount() == 0
-                || List.of(ScheduledRun.class).equals(Arrays.asList(method.getParameterTypes())),
+        Assert.isTrue(
+                method.getParameterCount() == 0
+                        || List.of(ScheduledRun.class).equals(Arrays.asList(method.getParameterTypes())),
                 "it must take no parameter or one ScheduledRun");
-        require(!Modifier.isStatic(method.getModifiers()), "it must not be static");
-        require(!AnnotatedElementUtils.hasAnnotation(method, Scheduled.class),
+        Assert.isTrue(!Modifier.isStatic(method.getModifiers()), "it must not be static");
+        Assert.isTrue(!AnnotatedElementUtils.hasAnnotation(method, Scheduled.class),
                 "it also has @Scheduled, which would run it on every member");
         if (beans.containsSingleton(beanName)) {
             Object bean = beans.getBean(beanName);
             AopUtils.selectInvocableMethod(method, bean.getClass());
-            require(!AopUtils.isCglibProxy(bean) || !Modifier.isFinal(method.getModifiers()),
+            Assert.isTrue(!AopUtils.isCglibProxy(bean) || !Modifier.isFinal(method.getModifiers()),
                     "it must not be final, because its bean is a proxy");
         }
     }
@@ -105,29 +100,29 @@ record Schedule(String name, String hub, Timetable timetable, HubScheduled annot
         String delay = resolve.apply(annotation.fixedDelay());
         String zone = resolve.apply(annotation.zone());
         String initial = resolve.apply(annotation.initialDelay());
-        require(Stream.of(cron, rate, delay).filter((text) -> !text.isEmpty()).count() == 1,
+        Assert.isTrue(Stream.of(cron, rate, delay).filter((text) -> !text.isEmpty()).count() == 1,
                 "it needs exactly one of cron, fixedRate and fixedDelay");
         if (cron.isEmpty()) {
-            require(zone.isEmpty(), "zone applies only to cron");
+            Assert.isTrue(zone.isEmpty(), "zone applies only to cron");
             Duration interval = duration(rate + delay);
-            require(interval.toMillis() > 0, "its interval must be at least 1 ms");
+            Assert.isTrue(interval.toMillis() > 0, "its interval must be at least 1 ms");
             return new Timetable.Interval(interval, initial.isEmpty() ? Duration.ZERO : duration(initial),
                     rate.isEmpty());
         }
         if (cron.equals(Scheduled.CRON_DISABLED)) {
             return null;
         }
-        require(initial.isEmpty(), "initialDelay does not apply to cron");
+        Assert.isTrue(initial.isEmpty(), "initialDelay does not apply to cron");
         Timetable.Cron timetable = new Timetable.Cron(CronExpression.parse(cron),
                 zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone));
-        require(!timetable.next(Time.now()).equals(Instant.MAX), "the expression '" + cron + "' is never due");
+        Assert.isTrue(!timetable.next(Time.now()).equals(Instant.MAX), "the expression '" + cron + "' is never due");
         return timetable;
     }
 
     private static Duration duration(String text) {
-        require(!text.matches("[-+]?\\d+"), "the duration '" + text + "' needs a unit, such as s or m");
+        Assert.isTrue(!text.matches("[-+]?\\d+"), "the duration '" + text + "' needs a unit, such as s or m");
         Duration duration = DurationStyle.detectAndParse(text);
-        require(!duration.isNegative() && duration.toDays() <= 3650,
+        Assert.isTrue(!duration.isNegative() && duration.toDays() <= 3650,
                 "the duration '" + text + "' must be from 0 to 3650 days");
         return duration;
     }
@@ -144,13 +139,8 @@ record Schedule(String name, String hub, Timetable timetable, HubScheduled annot
     void invoke(BeanFactory beans, ScheduledRun run) throws Throwable {
         Object bean = beans.getBean(this.beanName);
         Method invocable = AopUtils.selectInvocableMethod(this.method, bean.getClass());
-        ReflectionUtils.makeAccessible(invocable);
-        try {
-            invocable.invoke(bean, (invocable.getParameterCount() == 0) ? new Object[0] : new Object[] { run });
-        }
-        catch (InvocationTargetException ex) {
-            throw ex.getTargetException();
-        }
+        AopUtils.invokeJoinpointUsingReflection(bean, invocable,
+                (invocable.getParameterCount() == 0) ? new Object[0] : new Object[] { run });
     }
 
 }
