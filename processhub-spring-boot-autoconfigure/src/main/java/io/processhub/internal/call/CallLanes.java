@@ -242,7 +242,7 @@ final class CallLanes implements CallReplies {
      */
     void sweep() {
         long now = Time.nanos();
-        boolean quorum = this.routes.hasQuorum();
+        boolean quorum = this.routes.quorum().getAsBoolean();
         abandonAfterRejoining();
         this.lanes.forEach((key, lane) -> {
             lane.abandoned(this.routes::isMember, now)

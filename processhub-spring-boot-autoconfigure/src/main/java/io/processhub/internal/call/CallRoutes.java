@@ -118,8 +118,4 @@ public record CallRoutes(MemberId self, Function<ChildKey, @Nullable ChildRecord
         return null;
     }
 
-    boolean hasQuorum() {
-        return this.quorum.getAsBoolean();
-    }
-
 }

@@ -159,7 +159,7 @@ public final class HubCalls implements ChildClient.Caller {
 
     public void failAll(ProcessHubException reason) {
         this.lanes.failAll(reason);
-        this.replicas.failAll(reason);
+        this.replicas.failAll();
     }
 
     /**

@@ -171,7 +171,9 @@ public final class IncomingCalls {
                     "earlier calls were returned and must be sent again first");
         }
         else if (mailbox != null && mailbox.offer(calls)) {
-            evictBarriers(from, barrier);
+            if (barrier != null) {
+                this.barriers.remove(from, barrier);
+            }
             replies.accepted(key, batch, !mailbox.isConcurrent());
         }
         else {
@@ -191,12 +193,6 @@ public final class IncomingCalls {
             ChildKey key = some.getFirst().key();
             replies.returned(key, 0, numbers(some), holder(key), "the child was stopped or has failed");
         });
-    }
-
-    private void evictBarriers(Caller caller, @Nullable Barrier barrier) {
-        if (barrier != null) {
-            this.barriers.remove(caller, barrier);
-        }
     }
 
     /** Evict the expired barriers of callers that have not called again. */

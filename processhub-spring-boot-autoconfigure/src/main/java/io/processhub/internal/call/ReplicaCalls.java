@@ -36,7 +36,7 @@ final class ReplicaCalls implements CallReplies {
     /** The calls that wait until this member has rejoined after a pause. */
     private final Queue<CallLane.Batch> delayed = new ConcurrentLinkedQueue<>();
 
-    private volatile @Nullable RuntimeException ended;
+    private volatile boolean ended;
 
     /**
      * Create an instance without calls.
@@ -56,9 +56,8 @@ final class ReplicaCalls implements CallReplies {
     void add(MemberId member, OutgoingCall call) {
         long number = this.numbers.decrementAndGet();
         this.open.put(number, new PendingCall(member, call));
-        RuntimeException reason = this.ended;
-        if (reason != null) {
-            failAll(reason);
+        if (this.ended) {
+            failAll();
         }
         CallLane.Batch batch = new CallLane.Batch(member, number, 0, Map.of(number, call));
         if (!this.delayed.isEmpty() || this.routes.rejoining().getAsBoolean()) {
@@ -102,8 +101,8 @@ final class ReplicaCalls implements CallReplies {
     }
 
     /** Fail all current and future calls. */
-    void failAll(RuntimeException reason) {
-        this.ended = reason;
+    void failAll() {
+        this.ended = true;
         this.open.keySet().forEach((number) -> {
             PendingCall asked = this.open.remove(number);
             if (asked != null) {

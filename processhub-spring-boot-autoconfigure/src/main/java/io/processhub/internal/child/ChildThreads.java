@@ -2,7 +2,6 @@ package io.processhub.internal.child;
 
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +30,6 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Scheduler;
-import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.restart.ExitReason;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -223,11 +221,6 @@ public final class ChildThreads {
         return Optional.ofNullable(find(key)).filter((incarnation) -> incarnation.is(epoch, number));
     }
 
-    /** Extend the member's lease, which allows children to run until the given time. */
-    public void renewed(Instant until) {
-        this.host.lease().renew(until);
-    }
-
     /**
      * Set an individual child's deadline, which applies in addition to the member's
      * lease.
@@ -330,15 +323,6 @@ public final class ChildThreads {
     /** Return the monitor of the children's calls and callbacks. */
     public ExecutionMonitor monitor() {
         return this.host.monitor();
-    }
-
-    /** Return the checkpoint statistics of this member. */
-    public CheckpointCounts checkpoints() {
-        return this.host.checkpoints().counts();
-    }
-
-    public int activeEntities() {
-        return this.host.timers().activeEntities();
     }
 
     /**

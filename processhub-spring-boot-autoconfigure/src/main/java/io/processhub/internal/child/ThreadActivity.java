@@ -1,5 +1,6 @@
 package io.processhub.internal.child;
 
+import java.util.Arrays;
 import java.util.List;
 
 import io.processhub.internal.mailbox.ChildMailbox;
@@ -74,12 +75,7 @@ enum ThreadActivity {
      * because no request is in progress.
      */
     private static boolean isAccepting(StackTraceElement[] stack) {
-        for (StackTraceElement frame : stack) {
-            if (isIn(JDK_IO, frame) && frame.getMethodName().equals("accept")) {
-                return true;
-            }
-        }
-        return false;
+        return Arrays.stream(stack).anyMatch((frame) -> isIn(JDK_IO, frame) && frame.getMethodName().equals("accept"));
     }
 
     private static boolean isIn(List<String> prefixes, StackTraceElement frame) {

@@ -36,8 +36,7 @@ public final class HandoverBinding extends AlarmBinding {
         super(child, state);
         this.owner = owner;
         this.hasRun = built.hasRun();
-        this.bean = new StatefulBean(key(), (Handover<?>) built.bean(), built, child.checkpoints().bytes(), limit(),
-                owner);
+        this.bean = new StatefulBean(key(), built, child.checkpoints().bytes(), limit(), owner);
     }
 
     public StatefulBean bean() {

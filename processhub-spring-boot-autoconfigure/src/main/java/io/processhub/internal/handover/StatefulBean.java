@@ -48,11 +48,10 @@ public final class StatefulBean {
      * @param limit the timeout for each callback
      */
     @SuppressWarnings("unchecked")
-    StatefulBean(ChildKey key, Handover<?> bean, ChildTypes.Instance built, StateCodec bytes, Duration limit,
-            StateOwner owner) {
+    StatefulBean(ChildKey key, ChildTypes.Instance built, StateCodec bytes, Duration limit, StateOwner owner) {
         this.owner = owner;
         this.key = key;
-        this.bean = (Handover<Object>) bean;
+        this.bean = (Handover<Object>) built.bean();
         this.type = HandoverType.of(built.type());
         this.bytes = bytes;
         this.limit = limit;

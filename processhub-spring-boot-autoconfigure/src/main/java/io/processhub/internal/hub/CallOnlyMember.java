@@ -18,25 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Takes the place of {@link Control} on a member that only calls. It has no coordinator,
  * and keeps a {@link WorkerView} up to date instead. Thread-safe.
  */
-final class CallOnlyMember implements Participation {
-
-    private final Cluster cluster;
-
-    private final RequestGate gate;
-
-    private final WorkerView workers;
-
-    private final EntityDirectory directory;
-
-    private final Calling calling;
-
-    CallOnlyMember(HubSetup setup, RequestGate gate, WorkerView workers, EntityDirectory directory, Calling calling) {
-        this.cluster = setup.cluster();
-        this.gate = gate;
-        this.workers = workers;
-        this.directory = directory;
-        this.calling = calling;
-    }
+record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, EntityDirectory directory,
+        Calling calling) implements Participation {
 
     @Override
     public void start(@Nullable MemberId before, boolean waits, Consumer<String> lost) throws InterruptedException {

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.processhub.ChildRecord;
+import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
@@ -75,17 +76,10 @@ final class CallerUpdates {
         for (String type : types.names()) {
             ResolvableType bean = types.beanType(type);
             if (bean != null && (types.idleTimeout(type) != null) == entities) {
-                found.put(type,
-                        supertypes(bean.toClass()).filter(Class::isInterface).map(Class::getName).distinct().toList());
+                found.put(type, DeclaredTypes.interfaces(bean.toClass()).stream().map(Class::getName).toList());
             }
         }
         return found;
-    }
-
-    private static Stream<Class<?>> supertypes(Class<?> type) {
-        return Stream.concat(Stream.of(type),
-                Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
-                    .flatMap(CallerUpdates::supertypes));
     }
 
     void nodesChanged(List<String> nodes) {

@@ -14,7 +14,6 @@ import io.processhub.internal.message.MessageLimits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
-import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
@@ -103,12 +102,7 @@ final class Control implements Participation {
     }
 
     private void startLoop() {
-        RegistryView records = this.coordination.records();
-        EffectExecutor executor = new EffectExecutor(this.setup.hubId(), this.setup.cluster(), this.setup.map(),
-                this.setup.arbiter(), records, this.member.requests(), this.departure::drained, this.hosting.ranges(),
-                this.hosting.threads(), new CheckpointCleaner(this.setup.states().store(), this.setup.types(), records,
-                        this.member.lease().isRequired()),
-                this.coordination::post);
+        EffectExecutor executor = new EffectExecutor(this.setup, this.member, this.hosting, this.departure::drained);
         this.coordination.loop().start((effects) -> {
             updateQuorumGuard();
             executor.executeAll(effects);

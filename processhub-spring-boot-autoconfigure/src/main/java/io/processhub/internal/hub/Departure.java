@@ -8,13 +8,11 @@ import java.util.concurrent.TimeoutException;
 
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.coordination.HubCoordinator;
-import io.processhub.internal.event.HubListener;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.ArbiterRecord;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
-import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
@@ -29,17 +27,13 @@ final class Departure {
     /** How long shutdown waits for the arbiter to record this member's departure. */
     private static final Duration ARBITER_TIMEOUT = Duration.ofSeconds(2);
 
-    private final String hubId;
+    private final HubSetup setup;
 
     private final MemberContext member;
 
     private final Runnable onLeaving;
 
     private final Drain drain;
-
-    private final Arbiter arbiter;
-
-    private final HubListener listener;
 
     /**
      * Whether the handover of the children has begun. Guarded by the lock of
@@ -48,12 +42,10 @@ final class Departure {
     private boolean handedOver;
 
     Departure(HubSetup setup, MemberContext member, Drain drain, Runnable onLeaving) {
-        this.hubId = setup.hubId();
+        this.setup = setup;
         this.member = member;
         this.drain = drain;
         this.onLeaving = onLeaving;
-        this.arbiter = setup.arbiter();
-        this.listener = setup.listener();
     }
 
     /**
@@ -103,7 +95,7 @@ final class Departure {
         this.member.gate().close();
         this.onLeaving.run();
         this.drain.begin();
-        this.listener.accept(new ProcessHubEvent.HubStopping(reason));
+        this.setup.listener().accept(new ProcessHubEvent.HubStopping(reason));
         this.member.view().post(new CoordinatorInput.Drain(this.member.gate().isForwarding()));
     }
 
@@ -119,7 +111,8 @@ final class Departure {
         long deadline = Time.after(ARBITER_TIMEOUT);
         try {
             while (request != null) {
-                ArbiterRecord response = this.arbiter.ask(request)
+                ArbiterRecord response = this.setup.arbiter()
+                    .ask(request)
                     .toCompletableFuture()
                     .get(deadline - Time.nanos(), TimeUnit.NANOSECONDS);
                 // An unchanged record means that the database ignores writes.
@@ -131,7 +124,7 @@ final class Departure {
             log.info(
                     "Hub {}: The arbiter database did not confirm this member's departure, so new members may wait"
                             + " for processhub.partition-tolerance.database.outage: {}",
-                    this.hubId, FailureText.withRoot(ex));
+                    this.setup.hubId(), FailureText.withRoot(ex));
         }
 
     }

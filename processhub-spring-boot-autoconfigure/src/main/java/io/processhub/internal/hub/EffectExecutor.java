@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
@@ -21,10 +20,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.range.LocalRanges;
-import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
-import io.processhub.internal.runtime.RegistryMap;
 import io.processhub.internal.runtime.RejectedCommandsException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,11 +40,9 @@ final class EffectExecutor {
 
     private final Cluster cluster;
 
-    private final RegistryMap map;
+    private final HubSetup setup;
 
-    private final Arbiter arbiter;
-
-    private final RegistryView view;
+    private final HubView view;
 
     private final Requests requests;
 
@@ -60,28 +54,22 @@ final class EffectExecutor {
 
     private final CheckpointCleaner checkpointCleaner;
 
-    private final Consumer<CoordinatorInput> signals;
-
     private final LogThrottle failures = new LogThrottle(log);
 
     /** The messages that have not been sent yet, by destination node. */
     private final Map<String, List<Message>> outgoing = new LinkedHashMap<>();
 
-    EffectExecutor(String hubId, Cluster cluster, RegistryMap map, Arbiter arbiter, RegistryView view,
-            Requests requests, Runnable drained, LocalRanges ranges, ChildThreads threads,
-            CheckpointCleaner checkpointCleaner, Consumer<CoordinatorInput> signals) {
-        this.hubId = hubId;
-
-        this.cluster = cluster;
-        this.map = map;
-        this.arbiter = arbiter;
-        this.view = view;
-        this.requests = requests;
+    EffectExecutor(HubSetup setup, MemberContext member, Hosting hosting, Runnable drained) {
+        this.setup = setup;
+        this.hubId = setup.hubId();
+        this.cluster = setup.cluster();
+        this.view = member.view();
+        this.requests = member.requests();
         this.drained = drained;
-        this.ranges = ranges;
-        this.threads = threads;
-        this.checkpointCleaner = checkpointCleaner;
-        this.signals = signals;
+        this.ranges = hosting.ranges();
+        this.threads = hosting.threads();
+        this.checkpointCleaner = new CheckpointCleaner(setup.states().store(), setup.types(), this.view.records(),
+                member.lease().isRequired());
     }
 
     /**
@@ -114,7 +102,7 @@ final class EffectExecutor {
     private void failed(Effect effect, Throwable failure) {
         report("Failed to execute " + effect.getClass().getSimpleName(), failure);
         if (effect instanceof Effect.CallMap call) {
-            this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
+            this.view.post(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
         }
     }
 
@@ -161,16 +149,20 @@ final class EffectExecutor {
             case ProcessHubEvent.QuorumRegained regained ->
                 log.info("Hub {}: Quorum reached: {} voting members are visible, {} are required", this.hubId,
                         regained.visible(), regained.required());
-            case ProcessHubEvent.RedistributionEnded ended -> publish(ended);
-            case ProcessHubEvent.RedistributionStarted _, ProcessHubEvent.ChildRestarted _,
-                    ProcessHubEvent.ChildStuck _, ProcessHubEvent.DuplicateResolved _, ProcessHubEvent.ChildTakenOver _,
-                    ProcessHubEvent.ScoreboardUpdated _, ProcessHubEvent.RegistryInserted _,
-                    ProcessHubEvent.RegistryRemoved _, ProcessHubEvent.ChildrenStarting _,
-                    ProcessHubEvent.ChildStarted _, ProcessHubEvent.StartsForwarded _,
-                    ProcessHubEvent.ChildrenMigrated _, ProcessHubEvent.MigrationDeferred _,
-                    ProcessHubEvent.HandoverDelivered _, ProcessHubEvent.DrainCompleted _,
-                    ProcessHubEvent.HubStopping _, ProcessHubEvent.ChildMoved _, ProcessHubEvent.ClaimsChanging _,
-                    ProcessHubEvent.RefreshWanted _, ProcessHubEvent.SourceDoubted _ ->
+            case ProcessHubEvent.RedistributionEnded ended when !ended.complete() -> log.warn(
+                    "Hub {}: Some children are still not on their owners {} s after a membership change. "
+                            + "See the health details or the processhub endpoint for the reasons.",
+                    this.hubId, ended.duration().toSeconds());
+            case ProcessHubEvent.RedistributionStarted _, ProcessHubEvent.RedistributionEnded _,
+                    ProcessHubEvent.ChildRestarted _, ProcessHubEvent.ChildStuck _, ProcessHubEvent.DuplicateResolved _,
+                    ProcessHubEvent.ChildTakenOver _, ProcessHubEvent.ScoreboardUpdated _,
+                    ProcessHubEvent.RegistryInserted _, ProcessHubEvent.RegistryRemoved _,
+                    ProcessHubEvent.ChildrenStarting _, ProcessHubEvent.ChildStarted _,
+                    ProcessHubEvent.StartsForwarded _, ProcessHubEvent.ChildrenMigrated _,
+                    ProcessHubEvent.MigrationDeferred _, ProcessHubEvent.HandoverDelivered _,
+                    ProcessHubEvent.DrainCompleted _, ProcessHubEvent.HubStopping _, ProcessHubEvent.ChildMoved _,
+                    ProcessHubEvent.ClaimsChanging _, ProcessHubEvent.RefreshWanted _,
+                    ProcessHubEvent.SourceDoubted _ ->
                 {
                 }
         }
@@ -186,26 +178,19 @@ final class EffectExecutor {
                 + ((count > MAX_LISTED) ? " and more" : "");
     }
 
-    private void publish(ProcessHubEvent.RedistributionEnded ended) {
-        if (!ended.complete()) {
-            log.warn(
-                    "Hub {}: Some children are still not on their owners {} s after a membership change. "
-                            + "See the health details or the processhub endpoint for the reasons.",
-                    this.hubId, ended.duration().toSeconds());
-        }
-    }
-
     private void execute(Effect effect) {
         switch (effect) {
             case Effect.CallMap call -> call(call);
             case Effect.ScanMap scan -> scan(scan);
-            case Effect.CallArbiter question -> this.arbiter.ask(question)
-                .whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable failure) -> this.signals
-                    .accept(new CoordinatorInput.ArbiterResponse(record,
+            case Effect.CallArbiter question -> this.setup.arbiter()
+                .ask(question)
+                .whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable failure) -> this.view
+                    .post(new CoordinatorInput.ArbiterResponse(record,
                             (failure == null) ? null : FailureText.of(failure))));
-            case Effect.ReadArbiter _ -> this.arbiter.read()
-                .whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable _) -> this.signals
-                    .accept(new CoordinatorInput.ArbiterRead(record)));
+            case Effect.ReadArbiter _ -> this.setup.arbiter()
+                .read()
+                .whenComplete((@Nullable ArbiterRecord record, @Nullable Throwable _) -> this.view
+                    .post(new CoordinatorInput.ArbiterRead(record)));
             case Effect.Send send ->
                 this.outgoing.computeIfAbsent(send.node(), (node) -> new ArrayList<>(2)).add(send.message());
             case Effect.PrepareChild prepare -> this.threads.prepare(prepare);
@@ -217,7 +202,7 @@ final class EffectExecutor {
             case Effect.OfferState offer -> this.threads.offerState(offer);
             case Effect.StopChild stop -> this.threads.stop(stop);
             case Effect.ChangeClaim change -> this.threads.changeClaim(change);
-            case Effect.Renewed renewed -> this.threads.renewed(renewed.until());
+            case Effect.Renewed renewed -> this.threads.host().lease().renew(renewed.until());
             case Effect.Limit limit -> this.threads.limit(limit);
             case Effect.CompleteStart start -> this.requests.starts().complete(start.request(), start.result());
             case Effect.CompleteStop stop -> this.checkpointCleaner.fence(stop.result())
@@ -232,7 +217,7 @@ final class EffectExecutor {
             case Effect.LogWarning warning -> log.warn("Hub {}: {}", this.hubId, warning.what());
             case Effect.LogFailure failed -> report(failed.what(), failed.failure());
             case Effect.PublishEvent tell -> publish(tell.event());
-            case Effect.ContinueWork _ -> this.signals.accept(new CoordinatorInput.Tick());
+            case Effect.ContinueWork _ -> this.view.post(new CoordinatorInput.Tick());
             case Effect.Drained _ -> {
                 publish(new ProcessHubEvent.DrainCompleted());
                 this.drained.run();
@@ -244,25 +229,25 @@ final class EffectExecutor {
         if (this.cluster.isMerging()) {
             // This member still considers the others down, and would take over their
             // children.
-            this.signals.accept(new CoordinatorInput.MapFailed(call.call(), "this member is rejoining the cluster"));
+            this.view.post(new CoordinatorInput.MapFailed(call.call(), "this member is rejoining the cluster"));
             return;
         }
-        this.map.apply(call.commands())
+        this.setup.map()
+            .apply(call.commands())
             .whenComplete((@Nullable List<@Nullable ChildRecord> rows, @Nullable Throwable failure) -> {
                 if (failure instanceof RejectedCommandsException refused) {
                     warn("were rejected", refused.reasons().size() + " of " + call.commands().size(),
                             refused.getMessage());
-                    this.signals
-                        .accept(new CoordinatorInput.MapRejected(call.call(), refused.records(), refused.reasons()));
+                    this.view.post(new CoordinatorInput.MapRejected(call.call(), refused.records(), refused.reasons()));
                 }
                 else if (rows == null) {
                     warn("failed or timed out and will be retried", String.valueOf(call.commands().size()),
                             String.valueOf(failure));
-                    this.signals.accept(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
+                    this.view.post(new CoordinatorInput.MapFailed(call.call(), String.valueOf(failure)));
                 }
                 else {
                     this.checkpointCleaner.cleanUp(call.commands(), rows);
-                    this.signals.accept(new CoordinatorInput.MapResponse(call.call(), rows));
+                    this.view.post(new CoordinatorInput.MapResponse(call.call(), rows));
                 }
             });
     }
@@ -276,15 +261,17 @@ final class EffectExecutor {
     }
 
     private void scan(Effect.ScanMap scan) {
-        this.map.scan(this.view, scan.expiredBefore(), scan.others()).whenComplete((scanned, failure) -> {
-            if (scanned != null) {
-                this.signals.accept(scanned);
-            }
-            else {
-                log.debug("Failed to compare the local view with the registry; will retry: {}",
-                        String.valueOf(failure));
-            }
-        });
+        this.setup.map()
+            .scan(this.view.records(), scan.expiredBefore(), scan.others())
+            .whenComplete((scanned, failure) -> {
+                if (scanned != null) {
+                    this.view.post(scanned);
+                }
+                else {
+                    log.debug("Failed to compare the local view with the registry; will retry: {}",
+                            String.valueOf(failure));
+                }
+            });
     }
 
 }

@@ -48,6 +48,7 @@ import io.processhub.internal.runtime.Arbiter;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.MachineFingerprint;
 import io.processhub.internal.runtime.RegistryMap;
+import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.CheckpointCounts;
@@ -319,7 +320,7 @@ public final class LocalHub implements Hub {
 
     /** Run an endpoint action, attributing it to the named operator in the log. */
     public <T> T runAsOperator(String name, Supplier<T> action) {
-        return OperatorCommandRouter.runAsOperator(name, action);
+        return new Requester("operator " + name, name).run(action);
     }
 
     /** Log an operator's request. */
@@ -421,7 +422,7 @@ public final class LocalHub implements Hub {
 
     /** Return this member's checkpoint counts since the hub started. */
     public CheckpointCounts checkpoints() {
-        return this.run.hosting().threads().checkpoints();
+        return this.run.hosting().checkpoints().counts();
     }
 
     /**
@@ -440,7 +441,7 @@ public final class LocalHub implements Hub {
 
     /** Return the number of entities that are active on this member. */
     public int activeEntities() {
-        return this.run.hosting().threads().activeEntities();
+        return this.run.hosting().threads().host().timers().activeEntities();
     }
 
     /** Return the children that have a thread here, regardless of the registry. */

@@ -27,11 +27,6 @@ record OperatorCommandRouter(String hubId, MemberId self, Supplier<List<Member>>
 
     private static final Logger log = EscapingLogger.of(OperatorCommandRouter.class);
 
-    /** Run an endpoint action, attributing it to the named operator in the log. */
-    static <T> T runAsOperator(String name, Supplier<T> action) {
-        return new Requester("operator " + name, name).run(action);
-    }
-
     /** Log an action and who requested it. */
     static void logRequest(String hubId, String what) {
         log.info("Hub {}: Request to {} from {}", hubId, what,

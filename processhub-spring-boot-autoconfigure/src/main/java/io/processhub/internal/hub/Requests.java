@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 import io.processhub.ChildError;
 import io.processhub.ChildKey;
@@ -163,10 +164,8 @@ final class Requests {
         this.gate.requireRequests();
         List<ChildError> found = new ArrayList<>();
         List<ChildSpec> encoded = encode(specs, found);
-        var call = this.starts.begin();
-        this.loop.accept(new CoordinatorInput.Start(call.number(), encoded, found, false, TIMEOUT, false, unlessStopped,
-                isDurable(encoded)));
-        return call.future();
+        return post(this.starts, (number) -> new CoordinatorInput.Start(number, encoded, found, false, TIMEOUT, false,
+                unlessStopped, isDurable(encoded)));
     }
 
     /**
@@ -174,9 +173,14 @@ final class Requests {
      * quorum.
      */
     CompletableFuture<StartResult> activate(List<ChildSpec> entities) {
-        var call = this.starts.begin();
-        this.loop.accept(new CoordinatorInput.Start(call.number(), entities, List.of(), false, ACTIVATION_TIMEOUT,
-                false, false));
+        return post(this.starts, (number) -> new CoordinatorInput.Start(number, entities, List.of(), false,
+                ACTIVATION_TIMEOUT, false, false));
+    }
+
+    /** Post a request under a new number, and return its result. */
+    private <T> CompletableFuture<T> post(PendingFutures<T> pending, LongFunction<CoordinatorInput> request) {
+        var call = pending.begin();
+        this.loop.accept(request.apply(call.number()));
         return call.future();
     }
 
@@ -257,9 +261,7 @@ final class Requests {
         this.gate.requireChanges();
         List<ChildError> found = new ArrayList<>(errors);
         List<ChildSpec> encoded = encode(specs, found);
-        var call = this.updates.begin();
-        this.loop.accept(new CoordinatorInput.Update(call.number(), encoded, found, TIMEOUT));
-        return call.future();
+        return post(this.updates, (number) -> new CoordinatorInput.Update(number, encoded, found, TIMEOUT));
     }
 
     CompletableFuture<UpdateResult> setPaused(List<ChildKey> keys, boolean paused) {
@@ -269,9 +271,7 @@ final class Requests {
                     (paused ? "pause " : "resume ") + keys.subList(0, Math.min(keys.size(), MAX_LISTED))
                             + ((keys.size() > MAX_LISTED) ? " and " + (keys.size() - MAX_LISTED) + " more" : ""));
         }
-        var call = this.updates.begin();
-        this.loop.accept(new CoordinatorInput.SetPaused(call.number(), keys, paused, TIMEOUT));
-        return call.future();
+        return post(this.updates, (number) -> new CoordinatorInput.SetPaused(number, keys, paused, TIMEOUT));
     }
 
     CompletableFuture<StopResult> stop(List<ChildKey> keys) {
@@ -287,18 +287,15 @@ final class Requests {
 
     /** Stop children for the hub itself, even while this member is leaving. */
     CompletableFuture<StopResult> stopUnchecked(List<ChildKey> keys, Ending ending) {
-        var call = this.stops.begin();
-        this.loop.accept(new CoordinatorInput.Stop(call.number(), keys, TIMEOUT, ending));
-        return call.future();
+        return post(this.stops, (number) -> new CoordinatorInput.Stop(number, keys, TIMEOUT, ending));
     }
 
     /** Move a child by moving a record, which is its own or that of its range. */
     CompletableFuture<Void> move(ChildKey key, ChildKey record, MemberId target) {
-        var call = this.moves.begin();
-        this.loop.accept(new CoordinatorInput.Move(call.number(), record, target));
-        return call.future().thenAccept((failure) -> failure.ifPresent((reason) -> {
-            throw new ChildMoveException(key, reason);
-        }));
+        return post(this.moves, (number) -> new CoordinatorInput.Move(number, record, target))
+            .thenAccept((failure) -> failure.ifPresent((reason) -> {
+                throw new ChildMoveException(key, reason);
+            }));
     }
 
     /** Restart a child, preferring a replica that is parked. */

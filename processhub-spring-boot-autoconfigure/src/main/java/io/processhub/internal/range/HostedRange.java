@@ -125,11 +125,7 @@ public final class HostedRange {
         this.entities = entities;
         this.coordinator = coordinator;
         this.claimEpoch = epoch();
-        this.nextEpoch = Math.max(epoch() + 1, (previous != null) ? previous.unusedEpoch() : 0);
-    }
-
-    private long unusedEpoch() {
-        return this.nextEpoch;
+        this.nextEpoch = Math.max(epoch() + 1, (previous != null) ? previous.nextEpoch : 0);
     }
 
     private ChildKey key() {
@@ -370,17 +366,13 @@ public final class HostedRange {
 
     /** Give up the range if it has no entities. The next call starts it on its owner. */
     public void completeIfEmpty() {
-        if (isOpen() && isEmpty()) {
+        if (isOpen() && this.active.isEmpty()) {
             end(new ExitReason.Completed());
         }
     }
 
-    private boolean isEmpty() {
-        return this.active.isEmpty();
-    }
-
     private void endIfClosed() {
-        if ((this.phase == Phase.CLOSING || this.phase == Phase.ABORTED) && isEmpty()) {
+        if ((this.phase == Phase.CLOSING || this.phase == Phase.ABORTED) && this.active.isEmpty()) {
 
             end(new ExitReason.Stopped());
         }

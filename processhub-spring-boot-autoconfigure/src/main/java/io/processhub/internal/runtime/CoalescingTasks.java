@@ -44,10 +44,6 @@ public final class CoalescingTasks<K> {
         while (this.running.computeIfPresent(key, (_, again) -> again ? Boolean.FALSE : null) != null);
     }
 
-    public boolean isRunning(K key) {
-        return this.running.containsKey(key);
-    }
-
     public int size() {
         return this.running.size();
     }

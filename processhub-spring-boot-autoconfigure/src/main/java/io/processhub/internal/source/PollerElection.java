@@ -12,13 +12,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 
 /** Selects the member that polls a source, among the members that have the source. */
-final class PollerElection {
-
-    private final Hub hub;
-
-    PollerElection(Hub hub) {
-        this.hub = hub;
-    }
+record PollerElection(Hub hub) {
 
     private List<Member> staying() {
         return this.hub.members().stream().filter((member) -> !member.isLeaving()).toList();
