@@ -77,9 +77,7 @@ final class Arbitration implements VoterSetManager {
     /** When this member sent its last successful request to confirm the record. */
     private @Nullable Instant confirmedAt;
 
-    /**
-     * How long to wait before the next request, or zero if the last request succeeded.
-     */
+    /** The number of requests that have failed in a row. */
     private int failures;
 
     /** When this member sent the last request to which the arbiter responded. */
