@@ -2,9 +2,6 @@ package io.processhub.internal.entity;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryUsage;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -178,13 +175,7 @@ final class BankMember {
             case "active" -> String.valueOf(context.getBean(LocalHub.class).activeEntities());
             case "heap" -> {
                 System.gc();
-                // The current usage would include the threads' new allocation buffers.
-                yield String.valueOf(ManagementFactory.getMemoryPoolMXBeans()
-                    .stream()
-                    .map(MemoryPoolMXBean::getCollectionUsage)
-                    .filter(Objects::nonNull)
-                    .mapToLong(MemoryUsage::getUsed)
-                    .sum());
+                yield String.valueOf(ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
             }
             default -> throw new IllegalArgumentException(words[0]);
         };

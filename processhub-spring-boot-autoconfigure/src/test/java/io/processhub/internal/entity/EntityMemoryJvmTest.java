@@ -53,6 +53,10 @@ class EntityMemoryJvmTest {
             }
         });
         long perSecond = (to - from) * 1_000_000_000L / (System.nanoTime() - begin);
+        // Hazelcast keeps a buffer for each ended thread until a collection has run and
+        // other threads have serialized something.
+        IntStream.range(0, Bank.SIZE).forEach((member) -> bank.ask(member, "heap"));
+        bank.forEach(to - 500, to, (client, i) -> client.call("deposit wallet " + i + " key 1"));
         List<Long> heaps = IntStream.range(0, Bank.SIZE).mapToObj((member) -> bank.ask(member, "heap") >> 20).toList();
         System.out.printf("%d entities, %d per second, at most %d active, heaps %s MB%n", to, perSecond,
                 this.mostActive.get(), heaps);
