@@ -193,9 +193,9 @@ class PartitionedStateClusterTest {
     }
 
     /** Hazelcast abandons the remaining maps if a write to the database fails. */
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(booleans = { false, true })
-    @Tag("extended")
     void writeThatTheDatabaseRejectsDoesNotEndAMerge(boolean rejectsStates) {
         this.cluster.properties("spring.datasource.url=" + H2Databases.url(), "processhub.durability.store=jdbc",
                 "processhub.durability.checkpoint-delay=0s");

@@ -176,6 +176,7 @@ class EntityLifeClusterTest {
         }
     }
 
+    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = { "ticker", "memory-ticker" })
     void deletionEndsTheInstanceOnTheOtherSideOfAPartition(String type) {
