@@ -241,7 +241,8 @@ class ArbiterSimulationTest {
     void onlyOneSideContinuesWhenTheDatabaseLosesTheLatestArbiterRecord() {
         ScenarioCluster stage = new ScenarioCluster(Seeds.one(), ARBITER);
         SimArbiter arbiter = stage.simulation().arbiter();
-        arbiter.cut(stage.b(), Duration.ofSeconds(3));
+        // If c also wrote the eviction, the failover would lose only its copy.
+        List.of(stage.b(), stage.c()).forEach((node) -> arbiter.cut(node, Duration.ofSeconds(3)));
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
         stage.await("eviction of b", () -> stage.a().quorum().required() == 2 && !stage.b().quorum().held());
         stage.advance(500);
