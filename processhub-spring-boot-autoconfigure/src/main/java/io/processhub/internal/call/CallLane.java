@@ -9,7 +9,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import io.processhub.ChildCallException.Reason;
@@ -50,6 +49,8 @@ final class CallLane {
 
     private final LongSupplier numbers;
 
+    private final CallRoutes routes;
+
     private final TreeMap<Long, OutgoingCall> waiting = new TreeMap<>();
 
     /** Calls that were sent to {@link #sentTo} and await a response. */
@@ -58,6 +59,9 @@ final class CallLane {
     private final AtomicLong pendingBytes = new AtomicLong();
 
     private @Nullable MemberId sentTo;
+
+    /** The node ID that this member had when it sent those calls. */
+    private @Nullable String sentFrom;
 
     /** The number of the unacknowledged batch, or 0 if there is none. */
     private long batchInFlight;
@@ -92,7 +96,8 @@ final class CallLane {
 
     private String holdReason = "it has not been routed yet";
 
-    CallLane(LongSupplier numbers) {
+    CallLane(LongSupplier numbers, CallRoutes routes) {
+        this.routes = routes;
         this.numbers = numbers;
         this.round = numbers.getAsLong();
         this.notBefore = Time.nanos();
@@ -155,7 +160,7 @@ final class CallLane {
         if (!isReady(now)) {
             return null;
         }
-        if (!this.sent.isEmpty() && !target.equals(this.sentTo)) {
+        if (!this.sent.isEmpty() && (!target.equals(this.sentTo) || hasRejoined())) {
             hold("earlier calls are awaiting a response from " + this.sentTo, now);
             return null;
         }
@@ -168,6 +173,7 @@ final class CallLane {
         }
         this.sent.putAll(calls);
         this.sentTo = target;
+        this.sentFrom = this.routes.node(this.routes.self());
         this.batchInFlight = this.numbers.getAsLong();
         this.callsInFlight = calls.keySet();
         return new Batch(target, this.batchInFlight, this.round, calls);
@@ -301,8 +307,8 @@ final class CallLane {
      * {@link #LATE_RESPONSE_TIMEOUT}. The delay allows for responses that the member sent
      * just before it left.
      */
-    synchronized List<OutgoingCall> abandoned(Predicate<MemberId> here, long now) {
-        if (this.sent.isEmpty() || this.sentTo == null || here.test(this.sentTo)) {
+    synchronized List<OutgoingCall> abandoned(long now) {
+        if (this.sent.isEmpty() || this.sentTo == null || this.routes.isMember(this.sentTo)) {
             this.downSince = 0;
             return List.of();
         }
@@ -310,8 +316,18 @@ final class CallLane {
         return (now - this.downSince < LATE_RESPONSE_TIMEOUT) ? List.of() : abandonAll();
     }
 
-    synchronized List<OutgoingCall> abandonUnlessSentTo(MemberId member) {
-        return member.equals(this.sentTo) ? List.of() : abandonAll();
+    /**
+     * Remove and return the calls that were sent before this member rejoined. It has a
+     * new node ID, so they get no response and would delay later calls.
+     */
+    synchronized List<OutgoingCall> abandonedByRejoining() {
+        return (!this.sent.isEmpty() && hasRejoined()) ? abandonAll() : List.of();
+    }
+
+    private boolean hasRejoined() {
+        String node = this.routes.node(this.routes.self());
+        return !this.routes.self().equals(this.sentTo) && node != null && this.sentFrom != null
+                && !node.equals(this.sentFrom);
     }
 
     /** Remove and return all calls that have been sent. */

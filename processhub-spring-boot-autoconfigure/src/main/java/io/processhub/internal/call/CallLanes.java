@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -56,9 +55,6 @@ final class CallLanes implements CallReplies {
      */
     private final Map<String, LoadShedding> shedding = new ConcurrentHashMap<>();
 
-    /** The node ID under which this member has sent its calls. */
-    private final AtomicReference<@Nullable String> node = new AtomicReference<>();
-
     private volatile @Nullable RuntimeException ended;
 
     /**
@@ -76,7 +72,7 @@ final class CallLanes implements CallReplies {
 
     void add(OutgoingCall call) {
         CallLane lane = this.lanes.compute(call.key(), (key, known) -> {
-            CallLane used = (known != null) ? known : new CallLane(this.numbers::incrementAndGet);
+            CallLane used = (known != null) ? known : new CallLane(this.numbers::incrementAndGet, this.routes);
             if (reserve(used, call)) {
                 used.add(call);
             }
@@ -168,7 +164,6 @@ final class CallLanes implements CallReplies {
         switch (route(key, lane)) {
             case CallRoutes.Route.To to -> {
                 this.registryLookups.remove(key);
-                abandonAfterRejoining();
                 CallLane.Batch batch = lane.begin(to.member(), now);
                 if (batch != null) {
                     this.sender.accept(batch);
@@ -243,32 +238,17 @@ final class CallLanes implements CallReplies {
     void sweep() {
         long now = Time.nanos();
         boolean quorum = this.routes.quorum().getAsBoolean();
-        abandonAfterRejoining();
         this.lanes.forEach((key, lane) -> {
-            lane.abandoned(this.routes::isMember, now)
+            lane.abandonedByRejoining()
+                .forEach((call) -> call.fail(Reason.MEMBER_GONE,
+                        "this member was cut off from the member that the call was sent to; the call may or may not have been executed"));
+            lane.abandoned(now)
                 .forEach((call) -> call.fail(Reason.MEMBER_GONE,
                         "the member that received the call is down; the call may or may not have been executed"));
             lane.expired(now, quorum).forEach(OutgoingCall::complete);
             sendReady(key, lane);
             release(key);
         });
-    }
-
-    /**
-     * A member that has rejoined has a new node ID, so earlier calls get no response.
-     * They would delay later calls until they time out.
-     */
-    private void abandonAfterRejoining() {
-        String current = this.routes.node(this.routes.self());
-        String former = this.node.get();
-        if (current != null && !current.equals(former) && this.node.compareAndSet(former, current) && former != null) {
-            this.lanes.values()
-                .stream()
-                .flatMap((lane) -> lane.abandonUnlessSentTo(this.routes.self()).stream())
-                .toList()
-                .forEach((call) -> call.fail(Reason.MEMBER_GONE,
-                        "this member was cut off from the member that the call was sent to; the call may or may not have been executed"));
-        }
     }
 
     private void release(ChildKey key) {

@@ -3,7 +3,6 @@ package io.processhub.internal.call;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -12,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildCallException.Reason;
@@ -60,7 +60,7 @@ class CallLanesTest {
 
     private volatile boolean quorum = true;
 
-    private final List<CallLane.Batch> sent = new ArrayList<>();
+    private final List<CallLane.Batch> sent = new CopyOnWriteArrayList<>();
 
     /** The results of successive registry lookups. */
     private final Queue<CompletableFuture<@Nullable ChildRecord>> registry = new ArrayDeque<>();
@@ -150,6 +150,20 @@ class CallLanesTest {
         assertThat(failure(lost)).isEqualTo(Reason.MEMBER_GONE);
         assertThat(numbers(last(2))).hasSize(1);
         assertThat(later).isNotDone();
+    }
+
+    @Test
+    void aCallUnderTheNewNodeIdIsNotMistakenForAnEarlierOne() {
+        runsOn(A, 1);
+        for (int i = 0; i < 2000; i++) {
+            this.members.set(0, new Member(SELF, "n" + i, "self"));
+            CompletableFuture<?> sweep = CompletableFuture.runAsync(this.lanes::sweep);
+            LockSupport.parkNanos(i % 2);
+            CompletableFuture<?> call = call("new");
+            sweep.join();
+            assertThat(call).isNotDone();
+            this.lanes.completed(KEY, numbers(this.sent.removeLast()).getFirst(), new CallResult.Shared(""));
+        }
     }
 
     @Test
