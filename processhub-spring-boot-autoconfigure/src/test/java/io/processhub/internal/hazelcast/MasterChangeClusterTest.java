@@ -1,6 +1,11 @@
 package io.processhub.internal.hazelcast;
 
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
 import com.hazelcast.instance.impl.Node;
+import com.hazelcast.internal.partition.MigrationInfo;
+import com.hazelcast.internal.partition.impl.MigrationInterceptor;
 import com.hazelcast.internal.partition.impl.MigrationManager;
 import com.hazelcast.test.Accessors;
 import io.processhub.support.HazelcastMembers;
@@ -10,9 +15,28 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Tests the task that keeps Hazelcast's migration thread awake for a new master. */
+/** Tests that Hazelcast's migration thread does not delay a takeover. */
 @Tag("extended")
 class MasterChangeClusterTest {
+
+    @Test
+    void failedMigrationIsRepeatedBeforeHazelcastsPauseEnds() {
+        try (HazelcastMembers members = new HazelcastMembers(2)) {
+            members.get(0).getMap("any").get("assigns the partitions");
+            members.awaitSafe();
+            AtomicLong failedAt = new AtomicLong();
+            Accessors.getNode(members.get(0)).partitionService.setMigrationInterceptor(new MigrationInterceptor() {
+                @Override
+                public void onMigrationStart(MigrationParticipant participant, MigrationInfo migration) {
+                    if (participant != MigrationParticipant.MASTER && failedAt.compareAndSet(0, System.nanoTime())) {
+                        throw new IllegalStateException("The partition table is late");
+                    }
+                }
+            });
+            members.get(1).shutdown();
+            assertThat(Duration.ofNanos(System.nanoTime() - failedAt.get())).isLessThan(Duration.ofSeconds(3));
+        }
+    }
 
     @Test
     void lostConnectionToTheMasterSchedulesATaskThatDoesNotBlockRecovery() {

@@ -116,6 +116,7 @@ public final class MemberLauncher {
                 public void beforeJoin() {
                     super.beforeJoin();
                     MasterChangeListener.addTo(node);
+                    MigrationRetry.addTo(node);
                 }
 
                 @Override
