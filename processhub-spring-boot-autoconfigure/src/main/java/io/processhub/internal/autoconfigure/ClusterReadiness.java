@@ -10,6 +10,7 @@ import io.processhub.internal.hazelcast.DatabaseDirectory;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.hub.StartupListener;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.StartupWait;
@@ -25,7 +26,7 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.core.Ordered;
 
 /**
  * Keeps a member that discovers its peers through the database from being ready while it
@@ -34,7 +35,7 @@ import org.springframework.context.event.SmartApplicationListener;
  * cut off later. If no earlier member is alive, the application starts without the hub,
  * whose timeout can take minutes.
  */
-final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener {
+final class ClusterReadiness implements SmartLifecycle {
 
     private static final Duration CHILDREN_TIMEOUT = Duration.ofSeconds(30);
 
@@ -60,6 +61,8 @@ final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener
 
         this.parts = parts;
         this.context = context;
+        StartupListener.add(context, Ordered.LOWEST_PRECEDENCE, this::onStartup,
+                List.of(ApplicationReadyEvent.class, AvailabilityChangeEvent.class));
     }
 
     @Override
@@ -105,18 +108,7 @@ final class ClusterReadiness implements SmartLifecycle, SmartApplicationListener
         return !hub.quorum().held() && (!hub.isAwaitingAbsentVoters() || members.hasOutsiders());
     }
 
-    @Override
-    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-        return type == ApplicationReadyEvent.class || type == AvailabilityChangeEvent.class;
-    }
-
-    @Override
-    public boolean supportsAsyncExecution() {
-        return false;
-    }
-
-    @Override
-    public void onApplicationEvent(ApplicationEvent event) {
+    private void onStartup(ApplicationEvent event) {
         if (!isRunning() || this.started) {
             return;
         }

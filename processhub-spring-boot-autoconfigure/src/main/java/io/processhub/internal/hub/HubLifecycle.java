@@ -2,6 +2,7 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -24,9 +25,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationStartupAware;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextRefreshedEvent;
-import org.springframework.context.event.SmartApplicationListener;
+import org.springframework.core.Ordered;
 import org.springframework.core.metrics.ApplicationStartup;
 import org.springframework.core.metrics.StartupStep;
 
@@ -38,8 +40,8 @@ import org.springframework.core.metrics.StartupStep;
  * moment. Stopping blocks until the children are handed over. Starting and stopping are
  * idempotent and thread-safe.
  */
-public final class HubLifecycle implements SmartLifecycle, DisposableBean, ApplicationStartupAware,
-        ApplicationContextAware, SmartApplicationListener {
+public final class HubLifecycle
+        implements SmartLifecycle, DisposableBean, ApplicationStartupAware, ApplicationContextAware {
 
     private static final Logger log = EscapingLogger.of(HubLifecycle.class);
 
@@ -105,31 +107,16 @@ public final class HubLifecycle implements SmartLifecycle, DisposableBean, Appli
     @Override
     public void setApplicationContext(ApplicationContext context) {
         this.context = context;
-    }
-
-    @Override
-    public boolean supportsAsyncExecution() {
-        return false;
-    }
-
-    /** Precede the listener that delays readiness until the children have started. */
-    @Override
-    public int getOrder() {
-        return LOWEST_PRECEDENCE - 1;
-    }
-
-    @Override
-    public boolean supportsEventType(Class<? extends ApplicationEvent> type) {
-        return type == ContextRefreshedEvent.class || type == ApplicationStartedEvent.class
-                || type == ApplicationReadyEvent.class;
+        // Precede the listener that delays readiness until the children have started.
+        StartupListener.add((ConfigurableApplicationContext) context, Ordered.LOWEST_PRECEDENCE - 1, this::onStartup,
+                List.of(ContextRefreshedEvent.class, ApplicationStartedEvent.class, ApplicationReadyEvent.class));
     }
 
     /**
      * Start accepting children once the application is ready. Events from descendant
      * application contexts also arrive here and are ignored.
      */
-    @Override
-    public void onApplicationEvent(ApplicationEvent event) {
+    private void onStartup(ApplicationEvent event) {
         switch (event) {
             case ContextRefreshedEvent refreshed when refreshed.getApplicationContext() == this.context
                     && !hasRunners(refreshed.getApplicationContext()) ->

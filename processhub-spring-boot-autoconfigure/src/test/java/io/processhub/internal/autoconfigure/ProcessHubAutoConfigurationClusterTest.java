@@ -36,6 +36,7 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.task.AsyncTaskExecutor;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -60,6 +61,17 @@ class ProcessHubAutoConfigurationClusterTest {
             assertThat(settings.synchronization()).isEqualTo(new PubSub());
             assertThat(settings.migration().admit(0, 5000)).isEqualTo(ColdSwap.DEFAULT_MAX_CONCURRENT_MOVES);
         });
+    }
+
+    /** Eureka's thread publishes events during startup, and could deadlock with it. */
+    @Test
+    void anEventDuringStartupDoesNotCreateTheHub() {
+        this.runner
+            .withInitializer((context) -> ((GenericApplicationContext) context).registerBean(Boolean.class, () -> {
+                context.publishEvent("early");
+                return context.getBeanFactory().containsSingleton("processHubNode");
+            }))
+            .run((context) -> assertThat(context.getBean(Boolean.class)).isFalse());
     }
 
     @Test
