@@ -39,12 +39,14 @@ enum Concern {
             (target) -> is(target, "<init>", Scheduler.class, ScheduledExecutorService.class, Timer.class)
                     || is(target, "new.*Scheduled.*", Executors.class),
             "Scheduler", "MemberContext",
+            // The timeouts of calls must not wait for the member's other jobs.
+            "PeriodicWork",
             // Its checks are too many for a member's scheduler, and outlast the member.
             "DeferredInterrupt",
             // These serve Hazelcast's member, and can block on Hazelcast or the database.
             "ClusterRecovery", "ClusterWatch", "TableHeartbeat",
             // The application's listeners can block, and busy children must not delay it.
-            "ClusterReadiness"),
+            "ClusterReadiness", "HubReadiness"),
 
     THREAD_LOCAL((target) -> is(target, "<init>|withInitial|newInstance", ThreadLocal.class, ScopedValue.class),
             "ThreadContext",

@@ -39,8 +39,7 @@ public final class HubReadiness implements ApplicationListener<ContextRefreshedE
             this.context.getBeanProvider(ApplicationAvailability.class)
                 .ifUnique((availability) -> this.check = Job
                     .every(Duration.ofMillis(500), "withdraw the readiness", () -> check(hubs, availability))
-                    .blocking()
-                    .start(Scheduler.WATCHDOG));
+                    .start(new Scheduler("processhub-readiness")));
         }
     }
 

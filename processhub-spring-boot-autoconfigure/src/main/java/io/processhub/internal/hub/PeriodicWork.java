@@ -60,6 +60,9 @@ final class PeriodicWork {
 
     private final Job conversion;
 
+    /** Retries and timeouts of calls must not wait for a scan of all entities. */
+    private final Scheduler callScheduler;
+
     /** The jobs that do not end with the member's scheduler. */
     private final List<Job> watchdogs = new ArrayList<>();
 
@@ -75,6 +78,7 @@ final class PeriodicWork {
         this.member = member;
         this.hosting = hosting;
         this.calling = calling;
+        this.callScheduler = new Scheduler("processhub-" + setup.hubId() + "-calls");
         this.host = hosting.threads().host();
         this.entityRequests = hosting.entityRequests();
         this.entities = new Entities(
@@ -99,7 +103,7 @@ final class PeriodicWork {
             VirtualThreadSchedulerTuner.INSTANCE.add(this, this.setup.execution().addCarriers());
         }
         watch(Job.every(Job.TICK, "detect pauses", new PauseLog(this.setup.hubId())));
-        this.calling.calls().job().start(this.member.scheduler(), Duration.ZERO);
+        this.calling.calls().job().start(this.callScheduler, Duration.ZERO);
         start(this.member.background().job());
         start(this.calling.notifications().job());
         if (this.member.view() instanceof WorkerView workers) {
@@ -119,7 +123,9 @@ final class PeriodicWork {
         if (types.names().stream().anyMatch(types::hasState)) {
             MapMeasurement maps = new MapMeasurement(this.host.checkpoints(),
                     () -> this.member.isReady() && !this.setup.cluster().isMerging());
-            start(Job.onDemand(Job.TICK, "measure the state maps", maps::check).orEvery(SECOND).blocking());
+            Job measurement = Job.onDemand(Job.TICK, "measure the state maps", maps::check).orEvery(SECOND).blocking();
+            this.host.checkpoints().memory().onMapWrite(measurement::wake);
+            start(measurement);
         }
         start(this.hosting.ranges().job());
         start(this.conversion);
@@ -246,6 +252,7 @@ final class PeriodicWork {
     synchronized void stop() {
         this.stopped = true;
         this.member.scheduler().close();
+        this.callScheduler.close();
         this.watchdogs.forEach(Job::cancel);
         VirtualThreadSchedulerTuner.INSTANCE.remove(this);
         this.polls.forEach((poll) -> Threads.virtual("processhub-job").start(poll::run));

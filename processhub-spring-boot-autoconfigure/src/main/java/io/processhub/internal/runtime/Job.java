@@ -62,8 +62,8 @@ public final class Job {
     }
 
     /**
-     * Return a job that runs within the interval after {@link #wake()}, and repeats for
-     * as long as its task returns {@code true}.
+     * Return a job that runs about one interval after {@link #wake()}, and repeats for as
+     * long as its task returns {@code true}.
      */
     public static Job onDemand(Duration interval, String action, Callable<Boolean> task) {
         return new Job(interval, action, task);

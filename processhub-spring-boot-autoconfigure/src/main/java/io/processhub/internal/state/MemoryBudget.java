@@ -52,6 +52,9 @@ public final class MemoryBudget {
     private volatile Runnable passivation = () -> {
     };
 
+    private volatile Runnable measurement = () -> {
+    };
+
     public MemoryBudget(long limit) {
         this.limit = limit;
     }
@@ -61,6 +64,11 @@ public final class MemoryBudget {
      */
     public void onExcess(Runnable action) {
         this.passivation = action;
+    }
+
+    /** Set what is notified of each write to the maps. It must be cheap. */
+    public void onMapWrite(Runnable action) {
+        this.measurement = action;
     }
 
     /**
@@ -84,6 +92,7 @@ public final class MemoryBudget {
      */
     void addToMaps(long bytes) {
         this.added.addAndGet(2 * bytes);
+        this.measurement.run();
     }
 
     /**

@@ -18,7 +18,8 @@ import io.processhub.internal.time.Time;
  */
 final class MigrationRetry implements MigrationListener {
 
-    private static final Duration PAUSE = Duration.ofMillis(250);
+    /** Ends just before the 250 ms for which Hazelcast's migration thread sleeps. */
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     /** How long the pause is shortened in a series of failures. */
     private static final Duration SHORTENED_FOR = Duration.ofSeconds(1);
@@ -37,7 +38,8 @@ final class MigrationRetry implements MigrationListener {
     }
 
     static void addTo(Node node) {
-        node.partitionService.addLocalMigrationListener(new MigrationRetry(node.partitionService.getMigrationManager()));
+        node.partitionService
+            .addLocalMigrationListener(new MigrationRetry(node.partitionService.getMigrationManager()));
     }
 
     @Override

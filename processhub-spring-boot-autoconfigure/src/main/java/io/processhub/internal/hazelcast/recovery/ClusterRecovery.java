@@ -113,12 +113,12 @@ public final class ClusterRecovery {
         Job.onDemand(Job.TICK, "check the connections", () -> attempt(node, () -> {
             contacts.update();
             this.merges.observe(node.members());
-            links.run();
-            removals.run();
-            node.suspected().forEach(node::excludeFromMasterElection);
             if (this.merges.isSearching(node)) {
                 search.wake();
             }
+            links.run();
+            removals.run();
+            node.suspected().forEach(node::excludeFromMasterElection);
         })).start(scheduler);
         if (!isCallOnly(hazelcast.getCluster().getLocalMember())) {
             awaitConnections(node);
