@@ -35,6 +35,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
+import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.range.HostedRange;
@@ -148,9 +149,15 @@ final class Architecture {
         return name.isEmpty() ? ROOT : ROOT + "." + name;
     }
 
-    /** An API package and its counterpart under {@code internal} form one module. */
+    /**
+     * An API package and its counterpart under {@code internal} form one module. The
+     * dialects' public exception belongs to them.
+     */
     static String moduleOf(JavaClass type) {
-        return type.getPackageName().replace(ROOT + ".internal", ROOT).replace(".durability", ".store.jdbc");
+        return type.getPackageName()
+            .replace(ROOT + ".internal", ROOT)
+            .replace(".durability",
+                    type.isEquivalentTo(UnsupportedDatabaseException.class) ? ".store.jdbc.dialect" : ".store.jdbc");
     }
 
     private static DescribedPredicate<JavaClass> under(String name) {

@@ -63,12 +63,11 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
             String listIndex = session.dialect().listIndex();
             String key = Objects.requireNonNullElse(listIndex, "child_key");
             boolean first = range.after().compareTo(range.prefix()) < 0;
-            return session.query(
-                    new Sql(session.dialect().inIndexOrder()).add(select(content))
-                        .add(" and " + key + (first ? " >= ?" : " > ?") + " and " + key + " < ?",
-                                first ? range.prefix() : range.after(), session.dialect().afterPrefix(range.prefix()))
-                        .add(" and (content is not null or alarm_at is not null) order by "
-                                + ((listIndex != null) ? "" : "hub_id, ") + key + " limit " + range.limit()),
+            return session.query(new Sql(session.dialect().inIndexOrder()).add(select(content))
+                .add(" and " + key + (first ? " >= ?" : " > ?") + " and " + key + " < ?",
+                        first ? range.prefix() : range.after(), session.dialect().afterPrefix(range.prefix()))
+                .add(" and (content is not null or alarm_at is not null) order by "
+                        + ((listIndex != null) ? "" : "hub_id, ") + key + session.dialect().limit(range.limit())),
                     JdbcEntityCatalog::read);
         });
         return rows.stream().filter((row) -> row.key().value().startsWith(range.prefix())).toList();
@@ -117,7 +116,8 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
     /** With a list index, the key may belong to another hub. */
     private @Nullable ChildKey firstKey(String from) {
         return this.executor.execute((session) -> session.query(
-                new Sql(session.dialect().byIndex()).add(rowsFrom("child_key", from, session.dialect().listIndex(), 1)),
+                new Sql(session.dialect().byIndex())
+                    .add(rowsFrom("child_key", from, session.dialect().listIndex(), session.dialect().limit(1))),
                 (row) -> ChildKey.of(row.getString(1))))
             .stream()
             .findFirst()
@@ -131,9 +131,10 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
             for (boolean listed : (listIndex != null) ? List.of(true, false) : List.of(false)) {
                 Sql sample = new Sql(session.dialect().byIndex() + "select 1 from (")
                     .add(rowsFrom("hub_id, child_key, content is not null or alarm_at is not null as used", prefix,
-                            listed ? listIndex : null, SAMPLE))
-                    .add(") candidates where hub_id = ? and used and left(child_key, char_length(?)) = ? limit 1",
-                            this.hubId, prefix, prefix);
+                            listed ? listIndex : null, session.dialect().limit(SAMPLE)))
+                    .add(") candidates where hub_id = ? and used and ", this.hubId)
+                    .add(session.dialect().startsWith("child_key", prefix))
+                    .add(session.dialect().limit(1));
                 if (session.exists(sample)) {
                     return true;
                 }
@@ -145,12 +146,13 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
     /**
      * Select rows by their position in one index, so that the limit bounds the cost.
      * @param listIndex the index of all hubs' keys, or {@code null} for the primary key
+     * @param limit the dialect's clause for the limit
      */
-    private Sql rowsFrom(String columns, String from, @Nullable String listIndex, int limit) {
+    private Sql rowsFrom(String columns, String from, @Nullable String listIndex, String limit) {
         String select = "select " + columns + " from " + this.table;
         return (listIndex != null)
-                ? new Sql(select + " where " + listIndex + " >= ? order by " + listIndex + " limit " + limit, from)
-                : new Sql(select + " where hub_id = ? and child_key >= ? order by hub_id, child_key limit " + limit,
+                ? new Sql(select + " where " + listIndex + " >= ? order by " + listIndex + limit, from)
+                : new Sql(select + " where hub_id = ? and child_key >= ? order by hub_id, child_key" + limit,
                         this.hubId, from);
     }
 

@@ -100,7 +100,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
         return this.executor.execute((session) -> session.query(new Sql(session.dialect().inIndexOrder()
                 + "select child_key, case when alarm_at is null and (content is null or content = ?) then epoch else 0 end from "
                 + session.dialect().byPrimaryKey(this.table)
-                + " where hub_id = ? and child_key > ? order by hub_id, child_key limit " + limit,
+                + " where hub_id = ? and child_key > ? order by hub_id, child_key" + session.dialect().limit(limit),
                 StateEnvelope.of(null, null).encode(), this.hubId, after),
                 (row) -> Map.entry(ChildKey.of(row.getString(1)), row.getLong(2))));
     }
@@ -254,8 +254,8 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
                 // The index does not order the keys. Find the time at which the page
                 // ends, so that only the page is sorted.
                 until = session
-                    .query(new Sql(select + " order by hub_id, alarm_at limit 1 offset " + (limit - 1), this.hubId,
-                            from + 1, until), (row) -> row.getLong(1))
+                    .query(new Sql(select + " order by hub_id, alarm_at" + session.dialect().rowAfter(limit - 1),
+                            this.hubId, from + 1, until), (row) -> row.getLong(1))
                     .stream()
                     .findFirst()
                     .orElse(until);
@@ -264,7 +264,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
             if (after != null) {
                 page.add(" and (alarm_at > ? or child_key > ?)", from, after.key().value());
             }
-            return session.query(page.add(" order by alarm_at, child_key limit " + limit),
+            return session.query(page.add(" order by alarm_at, child_key" + session.dialect().limit(limit)),
                     (row) -> new DueAlarm(Instant.ofEpochMilli(row.getLong(1)), ChildKey.of(row.getString(2))));
         });
     }

@@ -305,7 +305,7 @@ final class JdbcMessageStore implements MessageStore {
     private int purge(SqlSession session, Sql condition) throws SQLException {
         List<RowState> rows = query(session,
                 new Sql("select slot, id, status from " + this.table + " m where ").add(condition)
-                    .add(" limit " + PURGE_SIZE),
+                    .add(session.dialect().limit(PURGE_SIZE)),
                 RowState::read);
         if (rows.isEmpty()) {
             return 0;
@@ -441,7 +441,7 @@ final class JdbcMessageStore implements MessageStore {
         Map<Long, StoredMessage> bySequence = new TreeMap<>();
         String columns = this.select + " where inbox = %1$s and %2$s and sender not in (select sender from "
                 + this.table + " where retry_inbox = %1$s and retry_at > ?)";
-        String page = "(" + columns + " order by inbox, due_at, seq limit " + limit + ")";
+        String page = "(" + columns + " order by inbox, due_at, seq" + session.dialect().limit(limit) + ")";
         for (Sql sql : queries(session).pages(session, inboxes, now, page)) {
             query(session, sql, (row) -> Map.entry(row.getLong("seq"), read(row)))
                 .forEach((row) -> bySequence.put(row.getKey(), row.getValue()));
@@ -451,8 +451,9 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public int countDue(ChildKey receiver, long now, int limit) {
-        String rows = "(select 1 as one from " + this.table + " where inbox = %s and %s limit " + limit + ")";
         return this.executor.execute((session) -> {
+            String rows = "(select 1 as one from " + this.table + " where inbox = %s and %s"
+                    + session.dialect().limit(limit) + ")";
             Sql due = queries(session).due(session, inbox(receiver), now, rows);
             return Math.min(limit,
                     query(session, new Sql("select count(*) from ").add(due), (row) -> row.getInt(1)).getFirst());
@@ -515,7 +516,8 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     private Sql pageAfter(SqlSession session, long time, long sequence, int limit) {
-        return queries(session).andAfter(time, sequence).add(" order by queue, ready_at, seq limit " + limit);
+        return queries(session).andAfter(time, sequence)
+            .add(" order by queue, ready_at, seq" + session.dialect().limit(limit));
     }
 
     @Override
@@ -557,17 +559,17 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public Backlog backlog(long now) {
-        String oldest = "(select ready_at from " + this.table
-                + " where queue = ? and ready_at between ? and ? order by queue, ready_at limit " + Backlog.MAX_COUNT
-                + ")";
-        return this.executor
-            .execute((session) -> query(session,
+        return this.executor.execute((session) -> {
+            String oldest = "(select ready_at from " + this.table
+                    + " where queue = ? and ready_at between ? and ? order by queue, ready_at"
+                    + session.dialect().limit(Backlog.MAX_COUNT) + ")";
+            return query(session,
                     new Sql("select count(*), min(ready_at), (select count(*) from " + oldest + " dead) from " + oldest
                             + " due", queue(Status.DEAD), Long.MIN_VALUE, Long.MAX_VALUE, queue(Status.PENDING),
                             queries(session).startOf(session, queue(Status.PENDING), now), now),
                     (row) -> new Backlog(row.getInt(1),
-                            Duration.ofMillis((row.getInt(1) > 0) ? now - row.getLong(2) : 0), row.getInt(3))))
-            .getFirst();
+                            Duration.ofMillis((row.getInt(1) > 0) ? now - row.getLong(2) : 0), row.getInt(3)));
+        }).getFirst();
     }
 
 }

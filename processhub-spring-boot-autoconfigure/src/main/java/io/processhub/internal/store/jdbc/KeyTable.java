@@ -73,7 +73,7 @@ record KeyTable(String table, String hubId, Duration retention) {
      */
     boolean shrink(SqlSession session, ChildKey row) throws SQLException {
         List<String> last = session.query(new Sql("select id from " + this.table).add(whereChild(row))
-            .add(" order by id limit 1 offset " + 10 * PURGE_SIZE), (found) -> found.getString(1));
+            .add(" order by id" + session.dialect().rowAfter(10 * PURGE_SIZE)), (found) -> found.getString(1));
         return !last.isEmpty() && session.update(
                 session.dialect().deleteFrom(this.table).add(whereChild(row)).add(" and id < ?", last.getFirst())) > 0;
     }
@@ -88,9 +88,11 @@ record KeyTable(String table, String hubId, Duration retention) {
      */
     boolean purge(SqlSession session, AtomicLong floor, long now) throws SQLException {
         long before = now - this.retention.toMillis();
-        List<Map.Entry<String, Long>> expired = session.query(new Sql("select id, received_at from " + this.table
-                + " where hub_id = ? and received_at >= ? and received_at < ? order by hub_id, received_at limit "
-                + PURGE_SIZE, this.hubId, floor.get(), before), (row) -> Map.entry(row.getString(1), row.getLong(2)));
+        List<Map.Entry<String, Long>> expired = session.query(
+                new Sql("select id, received_at from " + this.table
+                        + " where hub_id = ? and received_at >= ? and received_at < ? order by hub_id, received_at"
+                        + session.dialect().limit(PURGE_SIZE), this.hubId, floor.get(), before),
+                (row) -> Map.entry(row.getString(1), row.getLong(2)));
         List<String> ids = expired.stream().map(Map.Entry::getKey).toList();
         if (!ids.isEmpty()) {
             // The addition keeps the database from choosing the index on the time.

@@ -21,9 +21,8 @@ import org.springframework.jdbc.datasource.init.DatabasePopulator;
  * it in {@link Dialects}. {@code SchemaScriptTest} generates the scripts for migration
  * tools. The default methods suit a database without special needs.
  * <p>
- * The stores expect {@code LIMIT}, {@code LEFT}, {@code CHAR_LENGTH}, multi-row
- * {@code VALUES}, {@code NOWAIT}, {@code SKIP LOCKED} and a {@code SELECT} without a
- * table. A database that lacks one of them also needs a new method here.
+ * Besides standard SQL, the stores use {@code NOWAIT}, {@code SKIP LOCKED} and a
+ * {@code SELECT} without a table.
  */
 public interface Dialect {
 
@@ -205,6 +204,21 @@ public interface Dialect {
 
     /** Return the SQL expression for the database's time, in milliseconds since 1970. */
     String millis();
+
+    /** Return the clause that ends a query after some rows. */
+    default String limit(int rows) {
+        return " limit " + rows;
+    }
+
+    /** Return the clause that selects one row of a query, after skipping some. */
+    default String rowAfter(int skipped) {
+        return " limit 1 offset " + skipped;
+    }
+
+    /** Return the condition that a column begins with a text. */
+    default Sql startsWith(String column, String prefix) {
+        return new Sql("left(" + column + ", char_length(?)) = ?", prefix, prefix);
+    }
 
     /** Return how many rows one statement handles. */
     default int maxRows() {

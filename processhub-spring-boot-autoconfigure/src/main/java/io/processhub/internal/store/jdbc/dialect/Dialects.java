@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 
 import javax.sql.DataSource;
 
+import io.processhub.durability.UnsupportedDatabaseException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -44,8 +45,7 @@ public final class Dialects {
 
     public static Dialect of(Connection connection) throws SQLException {
         String product = connection.getMetaData().getDatabaseProductName();
-        return find(product).orElseThrow(() -> new UnsupportedOperationException(
-                "the database " + product + " is not supported (expected: " + supported() + ")"));
+        return find(product).orElseThrow(() -> new UnsupportedDatabaseException(product, supported()));
     }
 
     public static String supported() {
