@@ -247,6 +247,16 @@ public final class SpringChildTypes
                     "Give one of them another name in its @HubProcess annotation"
                             + " or, if both are the same class, register it as a bean only once.");
         }
+        for (ChildType known : this.types.values()) {
+            // The keys of a type's ranges contain only this hash code.
+            if (known != type && known.name().hashCode() == type.name().hashCode() && known.idleTimeout() != null
+                    && type.idleTimeout() != null) {
+                throw new HubStartException(
+                        "The entity types '" + known.name() + "' and '" + type.name()
+                                + "' have names with the same hash code, so the hub cannot distinguish their ranges.",
+                        "Give the newer one another name in its @HubEntity annotation.");
+            }
+        }
     }
 
     /**

@@ -134,6 +134,12 @@ class FailureReportClusterTest {
                 Ticker.class.getName(), OtherTicker.class.getName(), "Give one of them another name");
     }
 
+    @Test
+    void entityTypesWhoseRangesWouldCollideAreRejected(CapturedOutput output) {
+        run(List.of(Application.class, Aa.class, Bb.class), this.cluster.properties());
+        assertThat(output).contains("APPLICATION FAILED TO START", "'Aa' and 'BB' have names with the same hash code");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             Clerk       | Parameter 0 of constructor in
@@ -483,6 +489,16 @@ class FailureReportClusterTest {
         HazelcastInstance hazelcast(Environment environment) {
             return Hazelcast.newHazelcastInstance(TestApplications.applicationConfig(environment));
         }
+
+    }
+
+    @HubEntity("Aa")
+    static class Aa extends EmptyWallet {
+
+    }
+
+    @HubEntity("BB")
+    static class Bb extends EmptyWallet {
 
     }
 
