@@ -104,7 +104,7 @@ public class Ledger implements ChildProcess<@Nullable Object>, MessageReceiver<L
         return new Object() {
             @SuppressWarnings("unused")
             public Object getSecret() {
-                throw new IllegalStateException("nobody may read this");
+                throw new AssertionError("nobody may read this");
             }
         };
     }

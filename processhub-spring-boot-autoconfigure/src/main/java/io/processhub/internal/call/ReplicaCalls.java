@@ -58,6 +58,7 @@ final class ReplicaCalls implements CallReplies {
         this.open.put(number, new PendingCall(member, call));
         if (this.ended) {
             failAll();
+            return;
         }
         CallLane.Batch batch = new CallLane.Batch(member, number, 0, Map.of(number, call));
         if (!this.delayed.isEmpty() || this.routes.rejoining().getAsBoolean()) {

@@ -90,7 +90,7 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
             }
             call.reply(CallResult.written(result, Result.class, call.args().json()));
         }
-        catch (InterruptedException | RuntimeException ex) {
+        catch (InterruptedException | RuntimeException | Error ex) {
             call.fail(ChildCallException.Reason.CHILD_STOPPED,
                     "the change was not confirmed: " + FailureText.withRoot(ex));
         }

@@ -4,6 +4,7 @@ import java.lang.reflect.Type;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.CallMessage;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -28,6 +29,10 @@ public sealed interface CallResult {
         }
         catch (JacksonException ex) {
             return Failed.of(Reason.NOT_SERIALIZABLE, "the reply cannot be sent as JSON: " + ex.getOriginalMessage());
+        }
+        catch (Error ex) {
+            // Jackson wraps only the exceptions of a getter.
+            return Failed.of(Reason.NOT_SERIALIZABLE, "the reply cannot be sent as JSON: " + FailureText.of(ex));
         }
     }
 
