@@ -21,6 +21,7 @@
     <maven.test.skip>${processhub.library.skip-tests}</maven.test.skip>
     <!-- .ci/run replaces this with the built jar. -->
     <processhub.tests.classes>${project.build.outputDirectory}</processhub.tests.classes>
+    <processhub.tests.order>alphabetical</processhub.tests.order>
   </properties>
 
   <dependencies>
@@ -357,7 +358,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <classesDirectory>${processhub.tests.classes}</classesDirectory>
-          <runOrder>alphabetical</runOrder>
+          <runOrder>${processhub.tests.order}</runOrder>
           <properties>
             <configurationParameters>junit.jupiter.testmethod.order.default=</configurationParameters>
           </properties>

@@ -10,9 +10,9 @@ import java.util.List;
 import io.processhub.ProcessHubTemplate;
 
 /**
- * Builds an earlier version of the library from the Git history, and caches it in the
- * project's {@code target}. It uses that version's Maven build, because most modules lack
- * the library's optional dependencies.
+ * Builds an earlier version of the library from the Git history, and caches it in
+ * {@code ~/.cache/processhub}. It uses that version's Maven build, because most modules
+ * lack the library's optional dependencies.
  */
 public final class PreviousRelease {
 
@@ -32,7 +32,7 @@ public final class PreviousRelease {
      * Return the class directory of the library at a commit. A shallow clone lacks it.
      */
     public static Path build(String commit) throws IOException {
-        Path directory = Path.of("..", "target", "release-" + commit).toAbsolutePath().normalize();
+        Path directory = Path.of(System.getProperty("user.home"), ".cache", "processhub", "release-" + commit);
         Path classes = directory.resolve("classes");
         if (!Files.exists(classes)) {
             Process shell = new ProcessBuilder("sh", "-e", "-c", SCRIPT, "sh", directory.toString(), commit,
