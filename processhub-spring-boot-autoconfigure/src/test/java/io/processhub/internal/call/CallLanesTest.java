@@ -10,7 +10,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.ChildCallException;
@@ -114,18 +113,7 @@ class CallLanesTest {
             this.lanes.sweep();
             return call.isDone();
         });
-        try {
-            throw new AssertionError("answered " + call.get(1, TimeUnit.SECONDS));
-        }
-        catch (ExecutionException ex) {
-            if (ex.getCause() instanceof ChildCallException failure) {
-                return failure.reason();
-            }
-            throw new AssertionError(ex);
-        }
-        catch (InterruptedException | TimeoutException ex) {
-            throw new AssertionError(ex);
-        }
+        return ((ChildCallException) call.exceptionNow()).reason();
     }
 
     @Test

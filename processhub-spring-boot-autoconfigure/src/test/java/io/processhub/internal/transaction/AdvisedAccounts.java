@@ -102,7 +102,6 @@ public class AdvisedAccounts {
     }
 
     @HubProcess(value = "none", idleTimeout = "1000h")
-
     static class Plain extends Subject {
 
         Plain(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
@@ -183,36 +182,10 @@ public class AdvisedAccounts {
 
     @HubProcess(value = "retry-transactional", idleTimeout = "1000h")
     @Retryable(delay = 0)
-    @Transactional
-    static class RetriedTransaction extends Subject {
+    static class RetriedTransaction extends InTransaction {
 
         RetriedTransaction(State<Entries> state, ChildContext<Void> child, Accounts.Env env) {
             super(state, child, env);
-        }
-
-        @Override
-        public void execute(String script) throws Refused {
-            super.execute(script);
-        }
-
-        @Override
-        public CompletableFuture<Long> later(String before, String after) throws Refused {
-            return super.later(before, after);
-        }
-
-        @Override
-        public Mono<Long> mono(String before, String after, boolean switchesThread) throws Refused {
-            return super.mono(before, after, switchesThread);
-        }
-
-        @Override
-        public void onAlarm() throws Refused {
-            super.onAlarm();
-        }
-
-        @Override
-        public void on(Signal signal) throws Refused {
-            super.on(signal);
         }
 
     }
