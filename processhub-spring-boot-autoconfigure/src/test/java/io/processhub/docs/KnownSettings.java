@@ -19,6 +19,7 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.util.function.ThrowingSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,29 +38,24 @@ final class KnownSettings {
         .compile("(.*\\.children\\[\\d+]\\.args|processhub\\.(hubs|primary|routing))\\b.*");
 
     /** The type of each known property, by name. */
-    private static final Map<String, String> METADATA = metadata();
+    private static final Map<String, String> METADATA = ThrowingSupplier.of(KnownSettings::metadata).get();
 
     private KnownSettings() {
     }
 
-    private static Map<String, String> metadata() {
-        try {
-            Map<String, String> types = new TreeMap<>();
-            for (URL file : Collections.list(
-                    KnownSettings.class.getClassLoader().getResources("META-INF/spring-configuration-metadata.json"))) {
-                try (InputStream stream = file.openStream()) {
-                    JsonMapper.shared()
-                        .readTree(stream)
-                        .path("properties")
-                        .forEach((property) -> types.put(property.path("name").asString(),
-                                property.path("type").asString("")));
-                }
+    private static Map<String, String> metadata() throws IOException {
+        Map<String, String> types = new TreeMap<>();
+        for (URL file : Collections
+            .list(KnownSettings.class.getClassLoader().getResources("META-INF/spring-configuration-metadata.json"))) {
+            try (InputStream stream = file.openStream()) {
+                JsonMapper.shared()
+                    .readTree(stream)
+                    .path("properties")
+                    .forEach((property) -> types.put(property.path("name").asString(),
+                            property.path("type").asString("")));
             }
-            return types;
         }
-        catch (IOException ex) {
-            throw new IllegalStateException(ex);
-        }
+        return types;
     }
 
     static void check(Map<String, Object> settings) {

@@ -1,7 +1,5 @@
 package io.processhub.docs;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,16 +52,8 @@ class LinksTest {
     }
 
     private static Stream<Path> textFiles(String folder) {
-        try (Stream<Path> files = Files.walk(Snippet.ROOT.resolve(folder))) {
-            return files
-                .filter((file) -> Files.isRegularFile(file)
-                        && file.getFileName().toString().matches("[^.]*|.*\\.(java|js|json|html|sql|ya?ml)"))
-                .toList()
-                .stream();
-        }
-        catch (IOException ex) {
-            throw new UncheckedIOException(ex);
-        }
+        return Snippet.files(Snippet.ROOT.resolve(folder))
+            .filter((file) -> file.getFileName().toString().matches("[^.]*|.*\\.(java|js|json|html|sql|ya?ml)"));
     }
 
     private static boolean resolves(Path document, MatchResult link) {

@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Named;
 
+import org.springframework.util.function.ThrowingSupplier;
+
 /**
  * A fenced code block in a document.
  *
@@ -25,11 +27,15 @@ record Snippet(String place, String language, String text) {
 
     /** Return all documents for users and contributors. */
     static List<Path> documents() {
-        try (Stream<Path> pages = Files.walk(ROOT.resolve("docs"))) {
-            return Stream
-                .concat(Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "sample-app/README.md")
-                    .map(ROOT::resolve), pages.filter((page) -> page.toString().endsWith(".md")).sorted())
-                .toList();
+        Stream<Path> pages = files(ROOT.resolve("docs")).filter((page) -> page.toString().endsWith(".md")).sorted();
+        Stream<String> others = Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "sample-app/README.md");
+        return Stream.concat(others.map(ROOT::resolve), pages).toList();
+    }
+
+    /** Return the regular files in a folder and its subfolders. */
+    static Stream<Path> files(Path folder) {
+        try (Stream<Path> paths = Files.walk(folder)) {
+            return paths.filter(Files::isRegularFile).toList().stream();
         }
         catch (IOException ex) {
             throw new UncheckedIOException(ex);
@@ -37,12 +43,7 @@ record Snippet(String place, String language, String text) {
     }
 
     static String read(Path file) {
-        try {
-            return Files.readString(file);
-        }
-        catch (IOException ex) {
-            throw new UncheckedIOException(ex);
-        }
+        return ThrowingSupplier.of(() -> Files.readString(file)).get();
     }
 
     static Stream<Snippet> all() {

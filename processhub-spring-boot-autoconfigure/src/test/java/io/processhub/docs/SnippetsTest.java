@@ -1,8 +1,5 @@
 package io.processhub.docs;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -34,14 +31,10 @@ class SnippetsTest {
     private static final List<String> SOURCES = sources();
 
     private static List<String> sources() {
-        try (Stream<Path> files = Files.walk(Snippet.ROOT, 20)) {
-            return files.filter((file) -> file.toString().matches(".*/src/(main|test)/java/.*\\.java"))
-                .map((file) -> normalize(Snippet.read(file)))
-                .toList();
-        }
-        catch (IOException ex) {
-            throw new IllegalStateException(ex);
-        }
+        return Snippet.files(Snippet.ROOT)
+            .filter((file) -> file.toString().matches(".*/src/(main|test)/java/.*\\.java"))
+            .map((file) -> normalize(Snippet.read(file)))
+            .toList();
     }
 
     private static String normalize(String code) {

@@ -11,6 +11,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
+import org.springframework.util.ReflectionUtils;
+
 /**
  * Measures how much data an object retains by counting the entries in its collections.
  */
@@ -76,18 +78,9 @@ public final class Footprint {
     private void visitFields(Class<?> type, Object value) {
         for (Field own : type.getDeclaredFields()) {
             if (!Modifier.isStatic(own.getModifiers()) && !own.getType().isPrimitive()) {
-                visit(type.getSimpleName() + "." + own.getName(), read(own, value));
+                own.setAccessible(true);
+                visit(type.getSimpleName() + "." + own.getName(), ReflectionUtils.getField(own, value));
             }
-        }
-    }
-
-    private static Object read(Field field, Object owner) {
-        try {
-            field.setAccessible(true);
-            return field.get(owner);
-        }
-        catch (IllegalAccessException ex) {
-            throw new IllegalStateException(ex);
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.PlainApplication;
@@ -210,6 +211,26 @@ public final class TestApplications implements AutoCloseable {
      */
     @PlainApplication
     public static class Plain {
+
+    }
+
+    /** Declares the application's own Hazelcast configuration. */
+    public static class OwnConfig {
+
+        @Bean
+        Config config(Environment environment) {
+            return applicationConfig(environment);
+        }
+
+    }
+
+    /** Declares the application's own Hazelcast instance. */
+    public static class OwnInstance {
+
+        @Bean
+        HazelcastInstance instance() {
+            return Hazelcast.newHazelcastInstance(HazelcastMembers.singleMemberConfig());
+        }
 
     }
 

@@ -1,7 +1,6 @@
 package io.processhub.support;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.List;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
+import org.springframework.util.function.ThrowingSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -105,12 +105,7 @@ public final class TestCa {
     }
 
     private String read(String file) {
-        try {
-            return Files.readString(this.directory.resolve(file));
-        }
-        catch (IOException ex) {
-            throw new UncheckedIOException(ex);
-        }
+        return ThrowingSupplier.of(() -> Files.readString(this.directory.resolve(file))).get();
     }
 
     /** Run shell commands that use OpenSSL, and require them to succeed. */

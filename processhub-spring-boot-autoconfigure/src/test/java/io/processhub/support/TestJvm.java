@@ -2,7 +2,6 @@ package io.processhub.support;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.condition.OS;
+
+import org.springframework.util.function.ThrowingSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -90,12 +91,7 @@ public final class TestJvm implements AutoCloseable {
     }
 
     public String log() {
-        try {
-            return Files.readString(this.log);
-        }
-        catch (IOException ex) {
-            throw new UncheckedIOException(ex);
-        }
+        return ThrowingSupplier.of(() -> Files.readString(this.log)).get();
     }
 
     public void awaitLog(String text) {

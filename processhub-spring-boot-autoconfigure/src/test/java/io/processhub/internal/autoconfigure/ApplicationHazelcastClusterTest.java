@@ -12,6 +12,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestApplications.OwnInstance;
 import io.processhub.support.Ticker;
 import org.junit.jupiter.api.Test;
 
@@ -107,16 +108,6 @@ class ApplicationHazelcastClusterTest {
         Config config(Environment environment) {
             return TestApplications.applicationConfig(environment)
                 .setInstanceName("own-" + environment.getProperty("processhub.cluster.name"));
-        }
-
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    static class OwnInstance {
-
-        @Bean
-        HazelcastInstance instance() {
-            return Hazelcast.newHazelcastInstance(HazelcastMembers.singleMemberConfig());
         }
 
     }

@@ -5,7 +5,6 @@ import java.util.UUID;
 
 import javax.sql.DataSource;
 
-import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.coordination.HubSettings;
@@ -16,6 +15,7 @@ import io.processhub.internal.runtime.HubStartException;
 import io.processhub.runtime.RegistryStore;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestApplications.OwnConfig;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -192,15 +192,6 @@ class DurabilityReportClusterTest {
         this.runner.withPropertyValues(PREFIX + setting)
             .run((context) -> assertThat(context.getStartupFailure()).hasStackTraceContaining(PREFIX + property)
                 .hasStackTraceContaining(reason));
-    }
-
-    static class OwnConfig {
-
-        @Bean
-        Config config(Environment environment) {
-            return TestApplications.applicationConfig(environment);
-        }
-
     }
 
     static class OwnInstance {

@@ -21,6 +21,8 @@ import io.processhub.partition.StaticQuorum;
 import io.processhub.runtime.QuorumGuard;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestApplications.OwnConfig;
+import io.processhub.support.TestApplications.OwnInstance;
 import io.processhub.support.TestCluster;
 import io.processhub.support.Ticker;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.env.Environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -263,32 +264,12 @@ class PartitionToleranceClusterTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class OwnConfig {
-
-        @Bean
-        Config config(Environment environment) {
-            return TestApplications.applicationConfig(environment);
-        }
-
-    }
-
-    @Configuration(proxyBeanMethods = false)
     static class OwnProtectedInstance {
 
         @Bean
         HazelcastInstance instance(MapQuorum quorum) {
             return Hazelcast.newHazelcastInstance(
                     HazelcastConfigs.protect(HazelcastMembers.singleMemberConfig(), "default", quorum));
-        }
-
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    static class OwnInstance {
-
-        @Bean
-        HazelcastInstance instance() {
-            return Hazelcast.newHazelcastInstance(HazelcastMembers.singleMemberConfig());
         }
 
     }

@@ -2,6 +2,7 @@ package io.processhub.internal.child;
 
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -53,15 +54,8 @@ class PrewarmedBeansTest {
         this.workers.slowToBuild("slow", ready);
         ChildSpec slow = ChildSpec.of("a", "slow", null);
         this.beans.prepare(slow);
-        CompletableFuture<Object> taken = new CompletableFuture<>();
-        Thread.startVirtualThread(() -> {
-            try {
-                taken.complete(this.beans.take(slow));
-            }
-            catch (InterruptedException ex) {
-                taken.completeExceptionally(ex);
-            }
-        });
+        FutureTask<Object> taken = new FutureTask<>(() -> this.beans.take(slow));
+        Thread.startVirtualThread(taken);
         assertThat(taken).isNotDone();
         ready.complete(null);
         assertThat(taken.get(30, TimeUnit.SECONDS)).isNotNull();

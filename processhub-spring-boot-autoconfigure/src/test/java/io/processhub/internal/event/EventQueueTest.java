@@ -39,33 +39,24 @@ class EventQueueTest {
     @Test
     void eventsAreDroppedAndCountedWhenQueueIsFull(CapturedOutput output) throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
-        CountDownLatch release = new CountDownLatch(1);
+        CompletableFuture<Void> release = new CompletableFuture<>();
         try (EventQueue queue = new EventQueue("listeners", 3, Duration.ofHours(1))) {
             queue.add(() -> {
                 begun.countDown();
-                awaitQuietly(release);
+                release.join();
             });
             begun.await();
             for (int i = 0; i < 10; i++) {
                 int number = i;
                 queue.add(() -> this.received.add(number));
             }
-            release.countDown();
+            release.complete(null);
             await().untilAsserted(() -> assertThat(this.received).containsExactly(0, 1, 2));
             queue.add(() -> this.received.add(99));
             await().untilAsserted(() -> assertThat(this.received).containsExactly(0, 1, 2, 99));
         }
         assertThat(output.toString().lines().filter((line) -> line.contains("listeners are too slow"))).hasSize(1);
         assertThat(output).contains("listeners have missed 7 events");
-    }
-
-    private static void awaitQuietly(CountDownLatch latch) {
-        try {
-            latch.await();
-        }
-        catch (InterruptedException ex) {
-            Thread.currentThread().interrupt();
-        }
     }
 
 }

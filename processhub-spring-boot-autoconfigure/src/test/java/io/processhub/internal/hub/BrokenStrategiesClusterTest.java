@@ -1,6 +1,5 @@
 package io.processhub.internal.hub;
 
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -56,12 +56,7 @@ class BrokenStrategiesClusterTest {
                     if (this.broken.contains(contract)) {
                         throw new IllegalStateException("broken " + contract.getSimpleName() + "." + method.getName());
                     }
-                    try {
-                        return method.invoke(strategy, arguments);
-                    }
-                    catch (InvocationTargetException ex) {
-                        throw ex.getTargetException();
-                    }
+                    return AopUtils.invokeJoinpointUsingReflection(strategy, method, arguments);
                 }));
     }
 

@@ -63,6 +63,7 @@ import io.processhub.internal.json.SampleTypes.Unit;
 import io.processhub.internal.json.SampleTypes.Wait;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.function.ThrowingSupplier;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -258,12 +259,7 @@ public final class ValueSamples {
     }
 
     static Object value(Field field) {
-        try {
-            return Objects.requireNonNull(field.get(null));
-        }
-        catch (IllegalAccessException ex) {
-            throw new AssertionError(ex);
-        }
+        return ThrowingSupplier.of(() -> Objects.requireNonNull(field.get(null))).get();
     }
 
 }

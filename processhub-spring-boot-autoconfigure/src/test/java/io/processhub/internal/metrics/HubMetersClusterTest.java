@@ -1,7 +1,5 @@
 package io.processhub.internal.metrics;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +32,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.util.function.ThrowingSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -145,17 +144,13 @@ class HubMetersClusterTest {
 
     /** Return the names in the first column of the documented table of meters. */
     private static Set<String> documented() {
-        try {
-            return Files.readAllLines(Path.of("../docs/reference/actuator.md"))
-                .stream()
-                .filter((line) -> line.startsWith("| `processhub."))
-                .flatMap((line) -> METER.matcher(line.substring(0, line.indexOf('|', 1))).results())
-                .map((meter) -> meter.group(1).replace('.', '_'))
-                .collect(Collectors.toSet());
-        }
-        catch (IOException ex) {
-            throw new UncheckedIOException(ex);
-        }
+        return ThrowingSupplier.of(() -> Files.readAllLines(Path.of("../docs/reference/actuator.md")))
+            .get()
+            .stream()
+            .filter((line) -> line.startsWith("| `processhub."))
+            .flatMap((line) -> METER.matcher(line.substring(0, line.indexOf('|', 1))).results())
+            .map((meter) -> meter.group(1).replace('.', '_'))
+            .collect(Collectors.toSet());
     }
 
     private void startChildren() {

@@ -62,11 +62,7 @@ final class EntityRun {
         // In mixed clusters, joins and departures convert the entities in both
         // directions.
         this.simulation.setup().mixStrategies(List.of(0.0, 0.0, 0.25, 1.0).get(this.random.nextInt(4)));
-        int members = 2 + this.random.nextInt(4);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
-        }
-        this.simulation.awaitDiscovery();
+        this.simulation.formCluster(2 + this.random.nextInt(4));
         if (this.simulation.setup().isArbitrated()) {
             this.faults.injectArbiterFaults();
         }

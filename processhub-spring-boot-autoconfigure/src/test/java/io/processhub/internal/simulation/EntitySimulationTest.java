@@ -1,6 +1,5 @@
 package io.processhub.internal.simulation;
 
-import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
@@ -124,22 +123,13 @@ class EntitySimulationTest {
     void simulationDetectsMutant(Mutant mutant) throws Exception {
         MutantLoader loader = new MutantLoader(mutant);
         String symptom = Objects.requireNonNull(SYMPTOMS.getOrDefault(mutant, TRANSACTION_SYMPTOMS.get(mutant)));
-        DetectingSeeds.assertDetected(mutant, MOST_SEEDS, (seed) -> failure(loader, seed).contains(symptom));
+        DetectingSeeds.assertDetected(mutant, MOST_SEEDS,
+                (seed) -> loader.failure(seed).filter((ex) -> ex.toString().contains(symptom)).isPresent());
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
     }
 
     static Stream<Mutant> mutants() {
         return Arrays.stream(Mutant.values()).filter(Mutant::concernsEntities);
-    }
-
-    private static String failure(MutantLoader loader, long seed) throws ReflectiveOperationException {
-        try {
-            loader.run(seed);
-            return "";
-        }
-        catch (InvocationTargetException ex) {
-            return String.valueOf(ex.getCause());
-        }
     }
 
 }

@@ -10,8 +10,10 @@ import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.constant.ClassDesc;
 import java.lang.constant.ConstantDescs;
 import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 
 /** Reloads the project's classes with one {@link Mutant} applied. */
 final class MutantLoader extends TransformingClassLoader {
@@ -89,8 +91,18 @@ final class MutantLoader extends TransformingClassLoader {
         body.return_(kind);
     }
 
-    /** Run one seed with the mutated class. */
-    void run(long seed) throws ReflectiveOperationException {
+    /** Run one seed with the mutated class, and return its failure, if any. */
+    Optional<Throwable> failure(long seed) throws ReflectiveOperationException {
+        try {
+            run(seed);
+            return Optional.empty();
+        }
+        catch (InvocationTargetException ex) {
+            return Optional.of(ex.getCause());
+        }
+    }
+
+    private void run(long seed) throws ReflectiveOperationException {
         if (this.mutant.scenario() != null) {
             var play = method(ScriptedScenario.class, "play", String.class, long.class);
             play.invoke(null, this.mutant.scenario().name(), seed);

@@ -1,6 +1,5 @@
 package io.processhub.internal.simulation;
 
-import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -78,7 +77,7 @@ class QuorumSimulationTest {
     @MethodSource("mutantsForRandomRuns")
     void simulationDetectsMutant(Mutant mutant) throws Exception {
         MutantLoader loader = new MutantLoader(mutant);
-        DetectingSeeds.assertDetected(mutant, MOST_SEEDS, (seed) -> isFound(loader, seed));
+        DetectingSeeds.assertDetected(mutant, MOST_SEEDS, (seed) -> loader.failure(seed).isPresent());
         assertThat(loader.changed()).as("methods changed").isEqualTo(mutant.methods().size());
     }
 
@@ -89,16 +88,6 @@ class QuorumSimulationTest {
     static Stream<Mutant> mutantsForRandomRuns() {
         return Arrays.stream(Mutant.values())
             .filter((mutant) -> mutant.scenario() == null && !mutant.concernsEntities());
-    }
-
-    private static boolean isFound(MutantLoader loader, long seed) throws ReflectiveOperationException {
-        try {
-            loader.run(seed);
-            return false;
-        }
-        catch (InvocationTargetException ex) {
-            return true;
-        }
     }
 
 }

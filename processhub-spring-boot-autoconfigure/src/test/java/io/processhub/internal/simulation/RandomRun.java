@@ -79,11 +79,7 @@ final class RandomRun {
     }
 
     void play() {
-        int members = 1 + this.random.nextInt(5);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
-        }
-        this.simulation.awaitDiscovery();
+        this.simulation.formCluster(1 + this.random.nextInt(5));
         for (int i = 0; i < ACTIONS; i++) {
             this.simulation.run(Duration.ofMillis(this.random.nextInt(1000)));
             this.faults.act();
@@ -134,11 +130,7 @@ final class RandomRun {
 
     void fight() {
         this.simulation.setup().setClocks(Duration.ofMillis(100));
-        int members = 3 + this.random.nextInt(3);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
-        }
-        this.simulation.awaitDiscovery();
+        this.simulation.formCluster(3 + this.random.nextInt(3));
         for (int i = 0; i < 60; i++) {
             if (this.simulation.setup().tolerance().quorum(1) == 1 && !this.simulation.setup().isArbitrated()
                     && this.simulation.voterSets().isForgotten(this.simulation.alive())) {
@@ -192,11 +184,7 @@ final class RandomRun {
     }
 
     void stopAndStartAgain() {
-        int members = 2 + this.random.nextInt(3);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
-        }
-        this.simulation.awaitDiscovery();
+        this.simulation.formCluster(2 + this.random.nextInt(3));
         this.simulation.client()
             .start(this.simulation.alive().getFirst(), RandomFaults.KEYS.stream().map(Simulation::spec).toList());
         for (int i = 0; i < 10; i++) {
@@ -215,11 +203,7 @@ final class RandomRun {
     }
 
     void restartAtNewAddresses() {
-        int members = 3 + this.random.nextInt(3);
-        for (int i = 0; i < members; i++) {
-            this.simulation.join();
-        }
-        this.simulation.awaitDiscovery();
+        this.simulation.formCluster(3 + this.random.nextInt(3));
         int doubled = this.random.nextInt(30);
         for (int i = 0; i < 30; i++) {
             if (i % 5 == 0) {

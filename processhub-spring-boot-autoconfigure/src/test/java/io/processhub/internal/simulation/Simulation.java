@@ -203,6 +203,14 @@ final class Simulation {
         }
     }
 
+    /** Start the initial members, and let them discover each other. */
+    void formCluster(int members) {
+        for (int i = 0; i < members; i++) {
+            join();
+        }
+        awaitDiscovery();
+    }
+
     /**
      * Give the initial members time to discover each other. Members that have never met
      * may each create their own voter set, which no quorum strategy can prevent.

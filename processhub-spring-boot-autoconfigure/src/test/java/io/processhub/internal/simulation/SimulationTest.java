@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.processhub.internal.simulation.Chaos.assertCallsComplete;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** Runs randomized simulations, mostly under the divergence strategy. */
 class SimulationTest {
@@ -86,17 +87,8 @@ class SimulationTest {
     @ParameterizedTest
     @EnumSource(Bug.class)
     void simulationDetectsBug(Bug bug) throws Exception {
-        DetectingSeeds.assertDetected(bug, 2000, (seed) -> isFound(seed, bug));
-    }
-
-    private static boolean isFound(long seed, Bug bug) {
-        try {
-            Chaos.run(seed, bug);
-            return false;
-        }
-        catch (AssertionError ex) {
-            return true;
-        }
+        DetectingSeeds.assertDetected(bug, 2000,
+                (seed) -> catchThrowableOfType(AssertionError.class, () -> Chaos.run(seed, bug)) != null);
     }
 
 }

@@ -1,9 +1,10 @@
 package io.processhub.internal.simulation;
 
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.function.Supplier;
+
+import org.springframework.aop.support.AopUtils;
 
 /** Wraps strategies so that any of their methods throws at random. */
 final class StrategyFaults {
@@ -42,12 +43,7 @@ final class StrategyFaults {
                         this.thrown.add(name);
                         throw new InjectedException(name);
                     }
-                    try {
-                        return method.invoke(strategy, arguments);
-                    }
-                    catch (InvocationTargetException ex) {
-                        throw ex.getTargetException();
-                    }
+                    return AopUtils.invokeJoinpointUsingReflection(strategy, method, arguments);
                 }));
     }
 

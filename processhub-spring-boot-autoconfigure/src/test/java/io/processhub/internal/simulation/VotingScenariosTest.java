@@ -1,10 +1,10 @@
 package io.processhub.internal.simulation;
 
-import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -250,14 +250,9 @@ class VotingScenariosTest {
      * merely a different outcome.
      */
     private static boolean isShown(MutantLoader loader, long seed, String symptom) throws ReflectiveOperationException {
-        try {
-            loader.run(seed);
-            return false;
-        }
-        catch (InvocationTargetException ex) {
-            assertThat(ex.getCause()).isInstanceOf(AssertionError.class).message().containsPattern(symptom);
-            return true;
-        }
+        Optional<Throwable> failure = loader.failure(seed);
+        failure.ifPresent((ex) -> assertThat(ex).isInstanceOf(AssertionError.class).message().containsPattern(symptom));
+        return failure.isPresent();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.processhub.internal.state;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -150,19 +151,11 @@ class CheckpointLaneTest {
     @Test
     void putAndAwaitRetriesFailedWrite() throws Exception {
         this.store.fail(true);
-        AtomicBoolean written = new AtomicBoolean();
-        Thread child = Thread.ofVirtual().start(() -> {
-            try {
-                written.set(this.lane.putAndAwait(state(1), LONG));
-            }
-            catch (InterruptedException ex) {
-                Thread.currentThread().interrupt();
-            }
-        });
+        FutureTask<Boolean> written = new FutureTask<>(() -> this.lane.putAndAwait(state(1), LONG));
+        Thread.startVirtualThread(written);
         await().until(() -> this.store.saves() >= 2);
         this.store.fail(false);
-        assertThat(child.join(LONG)).isTrue();
-        assertThat(written).isTrue();
+        assertThat(written).succeedsWithin(LONG).isEqualTo(true);
         assertThat(stored()).isEqualTo("1");
     }
 

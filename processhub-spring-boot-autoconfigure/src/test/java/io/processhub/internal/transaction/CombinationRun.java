@@ -26,6 +26,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
+import org.springframework.util.function.ThrowingConsumer;
 
 import static io.processhub.internal.transaction.Accounts.script;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -125,12 +126,7 @@ final class CombinationRun {
     }
 
     private static void unchecked(Accounts.Bean account, Accounts.Script script) {
-        try {
-            script.run(account);
-        }
-        catch (Refused ex) {
-            throw new IllegalStateException(ex);
-        }
+        ThrowingConsumer.of(script::run, IllegalStateException::new).accept(account);
     }
 
     private void pass(Accounts.Bean account, Point point) throws Refused {

@@ -1,7 +1,5 @@
 package io.processhub.internal.autoconfigure.properties;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.List;
 import java.util.Set;
 
@@ -29,7 +27,8 @@ class ConfigurationMetadataTest {
             "processhub.cluster.heartbeat-timeout", "processhub.cluster.silence-timeout", "processhub.save-timeout",
             "processhub.durability.time-limit", "processhub.messages.receivers");
 
-    private final JsonNode metadata = read();
+    private final JsonNode metadata = JsonMapper.shared()
+        .readTree(ProcessHubProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json"));
 
     @Test
     void everyKeyHasADescriptionATypeAndADefault() {
@@ -52,16 +51,6 @@ class ConfigurationMetadataTest {
         assertThat(hinted).contains("processhub.distribution.strategy", "processhub.redundancy.strategy",
                 "processhub.migration.strategy", "processhub.synchronization.strategy",
                 "processhub.partition-tolerance.strategy", "processhub.restart.mode", "processhub.cluster.join.mode");
-    }
-
-    private static JsonNode read() {
-        try (InputStream stream = ProcessHubProperties.class
-            .getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
-            return JsonMapper.shared().readTree(stream);
-        }
-        catch (IOException ex) {
-            throw new IllegalStateException(ex);
-        }
     }
 
 }

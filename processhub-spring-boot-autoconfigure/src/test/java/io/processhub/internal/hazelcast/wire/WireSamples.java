@@ -34,6 +34,8 @@ import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.util.ReflectionUtils;
+
 /**
  * Generates sample values of all types that members exchange, from a seed and the record
  * declarations.
@@ -214,13 +216,8 @@ final class WireSamples {
     }
 
     private static Object part(Record record, RecordComponent component) {
-        try {
-            component.getAccessor().setAccessible(true);
-            return component.getAccessor().invoke(record);
-        }
-        catch (ReflectiveOperationException ex) {
-            throw new IllegalStateException(ex);
-        }
+        component.getAccessor().setAccessible(true);
+        return ReflectionUtils.invokeMethod(component.getAccessor(), record);
     }
 
     /** Collect all fields in a tree, each qualified by the name of its record. */

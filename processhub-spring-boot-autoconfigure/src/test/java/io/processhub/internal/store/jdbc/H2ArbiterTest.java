@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.util.function.ThrowingSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -50,14 +51,9 @@ class H2ArbiterTest extends ArbiterContract {
         }
 
         long open() {
-            return this.connections.stream().filter((connection) -> {
-                try {
-                    return !connection.isClosed();
-                }
-                catch (SQLException ex) {
-                    throw new IllegalStateException(ex);
-                }
-            }).count();
+            return this.connections.stream()
+                .filter((connection) -> !ThrowingSupplier.of(connection::isClosed).get())
+                .count();
         }
 
     }
