@@ -125,7 +125,11 @@ public final class HostedRange {
         this.entities = entities;
         this.coordinator = coordinator;
         this.claimEpoch = epoch();
-        this.nextEpoch = Math.max(epoch() + 1, (previous != null) ? previous.nextEpoch : 0);
+        this.nextEpoch = Math.max(epoch() + 1, (previous != null) ? previous.unusedEpoch() : 0);
+    }
+
+    private long unusedEpoch() {
+        return this.nextEpoch;
     }
 
     private ChildKey key() {
@@ -366,14 +370,17 @@ public final class HostedRange {
 
     /** Give up the range if it has no entities. The next call starts it on its owner. */
     public void completeIfEmpty() {
-        if (isOpen() && this.active.isEmpty()) {
+        if (isOpen() && isEmpty()) {
             end(new ExitReason.Completed());
         }
     }
 
-    private void endIfClosed() {
-        if ((this.phase == Phase.CLOSING || this.phase == Phase.ABORTED) && this.active.isEmpty()) {
+    private boolean isEmpty() {
+        return this.active.isEmpty();
+    }
 
+    private void endIfClosed() {
+        if ((this.phase == Phase.CLOSING || this.phase == Phase.ABORTED) && isEmpty()) {
             end(new ExitReason.Stopped());
         }
     }
