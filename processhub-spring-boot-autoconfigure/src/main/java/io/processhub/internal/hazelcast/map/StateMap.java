@@ -18,7 +18,9 @@ import java.util.stream.Collectors;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.OperationTimeoutException;
 import com.hazelcast.map.IMap;
+import com.hazelcast.partition.PartitionLostListener;
 import com.hazelcast.partition.PartitionService;
 import io.processhub.ChildKey;
 import io.processhub.internal.hazelcast.bridge.MapOperations;
@@ -169,7 +171,7 @@ final class StateMap implements EntityCatalog {
     Runnable onPartitionLost(IntConsumer listener) {
         int backups = this.hazelcast.getConfig().findMapConfig(this.name).getTotalBackupCount();
         PartitionService partitions = this.hazelcast.getPartitionService();
-        UUID id = partitions.addPartitionLostListener((event) -> {
+        UUID id = subscribe(partitions, (event) -> {
             if (event.getLostBackupCount() >= backups) {
                 listener.accept(event.getPartitionId());
             }
@@ -177,6 +179,19 @@ final class StateMap implements EntityCatalog {
         // The removal waits for every member, which must not delay a shutdown.
         return () -> CompletableFuture.runAsync(() -> partitions.removePartitionLostListener(id),
                 Thread::startVirtualThread);
+    }
+
+    /**
+     * Hazelcast does not repeat a request that a closing connection has lost. That
+     * happens to a member that starts at the address of one that has just crashed.
+     */
+    private static UUID subscribe(PartitionService partitions, PartitionLostListener listener) {
+        try {
+            return partitions.addPartitionLostListener(listener);
+        }
+        catch (OperationTimeoutException ex) {
+            return partitions.addPartitionLostListener(listener);
+        }
     }
 
     /**

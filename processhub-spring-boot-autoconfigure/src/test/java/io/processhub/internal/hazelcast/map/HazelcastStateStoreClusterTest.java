@@ -10,13 +10,18 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
+import com.hazelcast.cluster.Address;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.server.OperationPacketFilter;
 import com.hazelcast.partition.strategy.StringPartitioningStrategy;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
+import com.hazelcast.spi.impl.SpiDataSerializerHook;
 import com.hazelcast.test.Accessors;
+import com.hazelcast.test.PacketFiltersUtil;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.protocol.EntityKeys;
@@ -58,6 +63,29 @@ class HazelcastStateStoreClusterTest extends StateStoreContract {
             .stream()
             .map((member) -> new HazelcastStateStore(member, hubId, TestApplications.LONG))
             .toList();
+    }
+
+    @Test
+    void subscriptionThatAClosingConnectionLosesIsRepeated() {
+        try (HazelcastMembers cluster = HazelcastMembers.onMockNetwork(2)) {
+            for (int i = 0; i < 2; i++) {
+                cluster.start(HazelcastConfigs.of(cluster.settings)
+                    .setProperty("hazelcast.operation.call.timeout.millis", "500"));
+            }
+            AtomicInteger sent = new AtomicInteger();
+            PacketFiltersUtil.setCustomFilter(cluster.get(1),
+                    new OperationPacketFilter(Accessors.getSerializationService(cluster.get(1))) {
+                        @Override
+                        protected Action filterOperation(Address endpoint, int factory, int type) {
+                            return (factory == SpiDataSerializerHook.F_ID
+                                    && type == SpiDataSerializerHook.REGISTRATION_OPERATION
+                                    && sent.incrementAndGet() == 1) ? Action.DROP : Action.ALLOW;
+                        }
+                    });
+            new HazelcastStateStore(cluster.get(1), "hub", TestApplications.LONG).onPartitionLost(() -> {
+            });
+            assertThat(sent).hasValueGreaterThan(1);
+        }
     }
 
     @Test
