@@ -2,6 +2,7 @@ package io.processhub.internal.type;
 
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,6 +111,20 @@ public final class SpringChildTypes
         if (beans.getParentBeanFactory() instanceof ConfigurableListableBeanFactory parent && !hasHub(parent)) {
             SpringChildTypes above = new SpringChildTypes(parent, hub, hubs, maxMessageSize);
             above.types.forEach(this.types::putIfAbsent);
+        }
+        warnAboutSharedRanges();
+    }
+
+    /** The keys of an entity type's ranges contain only the hash code of its name. */
+    private void warnAboutSharedRanges() {
+        Map<Integer, String> names = new HashMap<>();
+        for (ChildType type : this.types.values()) {
+            String other = (type.idleTimeout() != null) ? names.put(type.name().hashCode(), type.name()) : null;
+            if (other != null) {
+                log.warn("The names of the entity types '{}' and '{}' have the same hash code. With consistent hashing"
+                        + " they share their ranges, so their counts are wrong, and entities that work without being"
+                        + " called may not continue after a move. Rename one of them.", other, type.name());
+            }
         }
     }
 
@@ -246,16 +261,6 @@ public final class SpringChildTypes
                             + type.description() + ".",
                     "Give one of them another name in its @HubProcess annotation"
                             + " or, if both are the same class, register it as a bean only once.");
-        }
-        for (ChildType known : this.types.values()) {
-            // The keys of a type's ranges contain only this hash code.
-            if (known != type && known.name().hashCode() == type.name().hashCode() && known.idleTimeout() != null
-                    && type.idleTimeout() != null) {
-                throw new HubStartException(
-                        "The entity types '" + known.name() + "' and '" + type.name()
-                                + "' have names with the same hash code, so the hub cannot distinguish their ranges.",
-                        "Give the newer one another name in its @HubEntity annotation.");
-            }
         }
     }
 
