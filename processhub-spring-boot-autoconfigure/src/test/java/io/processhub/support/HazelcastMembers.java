@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.test.HazelcastTestSupport;
 import com.hazelcast.test.SplitBrainTestSupport;
@@ -19,6 +20,8 @@ import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.HazelcastMember;
 import io.processhub.internal.runtime.Cluster;
+
+import org.springframework.context.annotation.Bean;
 
 import static org.awaitility.Awaitility.await;
 
@@ -151,6 +154,16 @@ public final class HazelcastMembers implements AutoCloseable {
     @Override
     public void close() {
         this.started.parallelStream().forEach((member) -> member.getLifecycleService().terminate());
+    }
+
+    /** Declares the application's own Hazelcast instance. */
+    public static class OwnInstance {
+
+        @Bean
+        HazelcastInstance instance() {
+            return Hazelcast.newHazelcastInstance(singleMemberConfig());
+        }
+
     }
 
 }

@@ -2,12 +2,17 @@ package io.processhub.support;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 import io.processhub.ProcessHubTemplate;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
  * Builds an earlier version of the library from the Git history, and caches it in
@@ -17,7 +22,7 @@ import io.processhub.ProcessHubTemplate;
 public final class PreviousRelease {
 
     private static final String SCRIPT = """
-            rm -rf "$1" && mkdir -p "$1/source"
+            rm -rf "$1/source" && mkdir -p "$1/source"
             git -C .. archive -o "$1/source.tar" "$2"
             cd "$1/source" && tar -xf ../source.tar
             JAVA_HOME="$3" ./mvnw -B -q -pl processhub-spring-boot-autoconfigure process-classes </dev/null
@@ -31,10 +36,14 @@ public final class PreviousRelease {
     /**
      * Return the class directory of the library at a commit. A shallow clone lacks it.
      */
-    public static Path build(String commit) throws IOException {
+    public static synchronized Path build(String commit) throws IOException {
         Path directory = Path.of(System.getProperty("user.home"), ".cache", "processhub", "release-" + commit);
         Path classes = directory.resolve("classes");
-        if (!Files.exists(classes)) {
+        Files.createDirectories(directory);
+        try (FileChannel lock = FileChannel.open(directory.resolve("lock"), CREATE, WRITE); FileLock _ = lock.lock()) {
+            if (Files.exists(classes)) {
+                return classes.toRealPath();
+            }
             Process shell = new ProcessBuilder("sh", "-e", "-c", SCRIPT, "sh", directory.toString(), commit,
                     System.getProperty("java.home"))
                 .redirectErrorStream(true)

@@ -224,16 +224,6 @@ public final class TestApplications implements AutoCloseable {
 
     }
 
-    /** Declares the application's own Hazelcast instance. */
-    public static class OwnInstance {
-
-        @Bean
-        HazelcastInstance instance() {
-            return Hazelcast.newHazelcastInstance(HazelcastMembers.singleMemberConfig());
-        }
-
-    }
-
     /** Start an application that the caller must close. */
     public static ConfigurableApplicationContext run(SpringApplicationBuilder application, String... properties) {
         return ConcurrentStartup.run(application.web(WebApplicationType.NONE),

@@ -11,8 +11,8 @@ import io.processhub.ChildSpec;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.HazelcastMembers;
+import io.processhub.support.HazelcastMembers.OwnInstance;
 import io.processhub.support.TestApplications;
-import io.processhub.support.TestApplications.OwnInstance;
 import io.processhub.support.Ticker;
 import org.junit.jupiter.api.Test;
 
