@@ -96,9 +96,15 @@ public abstract class DatabaseServer implements AutoCloseable {
         return this.directory.resolve("log");
     }
 
-    /** Kill the server to simulate a crash. */
+    /**
+     * Kill the server to simulate a crash. PostgreSQL does not start again while one of
+     * its processes exists, so it is first kept from creating new ones.
+     */
     public final void kill() {
-        this.process.descendants().forEach(ProcessHandle::destroyForcibly);
+        this.process.children().forEach((server) -> run(List.of("sh", "-c", "kill -STOP " + server.pid())));
+        List<ProcessHandle> all = this.process.descendants().toList();
+        all.forEach(ProcessHandle::destroyForcibly);
+        await().until(() -> all.stream().noneMatch((process) -> process.info().command().isPresent()));
         stop();
     }
 
