@@ -26,6 +26,7 @@ import org.junit.jupiter.api.function.Executable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /** Fault injection and assertions for calls to a Hazelcast map. */
 @NullUnmarked
@@ -84,8 +85,10 @@ public final class MapFaults {
     /** Run an action while the partition thread of a local entry is blocked. */
     public static <K> void whileBlocked(IMap<K, Object> map, K entry, Runnable action) {
         CountDownLatch release = new CountDownLatch(1);
-        map.submitToKey(entry, new Stuck<>(release));
+        CountDownLatch blocked = new CountDownLatch(1);
+        map.submitToKey(entry, new Stuck<>(blocked, release));
         try {
+            await("the partition thread is blocked").until(() -> blocked.getCount() == 0);
             action.run();
         }
         finally {
@@ -93,11 +96,13 @@ public final class MapFaults {
         }
     }
 
-    private record Stuck<K>(CountDownLatch release) implements EntryProcessor<K, Object, Object> {
+    private record Stuck<K>(CountDownLatch blocked,
+            CountDownLatch release) implements EntryProcessor<K, Object, Object> {
 
         @Override
         public Object process(Map.Entry<K, Object> entry) {
             try {
+                this.blocked.countDown();
                 this.release.await();
             }
             catch (InterruptedException ex) {

@@ -159,6 +159,7 @@ class EntityLifeClusterTest {
             trial.start();
             String id = trial.create(Activity.DELETED);
             trial.awaitTicks(id, 2);
+            await().until(() -> HazelcastBackups.areComplete(trial.victim().bean(HazelcastInstance.class)));
             StateKey list = new StateKey(EntityRanges.of(Trial.key(Activity.DELETED, id)));
             HazelcastInstance owner = trial.cluster.members()
                 .stream()
