@@ -2,10 +2,11 @@ package io.processhub.internal.monitor;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.internal.runtime.Job;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,7 +36,7 @@ class VirtualThreadSchedulerTunerJvmTest {
 
     @Test
     void noCarrierIsAddedForPauseSeenByOneCheck() throws IOException {
-        assertPrints(start(BriefPause.class), "carriers after one check: 1");
+        assertPrints(start(BriefPause.class), "carriers after each check: [1, 1, 2]");
     }
 
     @Test
@@ -62,8 +64,10 @@ class VirtualThreadSchedulerTunerJvmTest {
     static final class BriefPause {
 
         public static void main(String[] args) throws InterruptedException {
+            VirtualThreadSchedulerTuner tuner = VirtualThreadSchedulerTuner.INSTANCE;
+            ((Job) ReflectionTestUtils.getField(tuner, "job")).cancel();
             CountDownLatch paused = new CountDownLatch(1);
-            CompletableFuture<Integer> carriers = new CompletableFuture<>();
+            CompletableFuture<List<Integer>> carriers = new CompletableFuture<>();
             Thread.startVirtualThread(() -> {
                 paused.countDown();
                 while (!carriers.isDone()) {
@@ -71,11 +75,12 @@ class VirtualThreadSchedulerTunerJvmTest {
                 }
             });
             paused.await();
-            VirtualThreadSchedulerTuner.INSTANCE.add("hub", true);
-            // The first check starts the probe that the second one misses.
-            Scheduler.WATCHDOG.after(Duration.ofMillis(250), () -> carriers
-                .complete(ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class).getParallelism()));
-            System.out.println("carriers after one check: " + carriers.join());
+            // The first check starts the probe that the others miss.
+            carriers.complete(IntStream.range(0, 3).mapToObj((_) -> {
+                ReflectionTestUtils.invokeMethod(tuner, "check");
+                return ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class).getParallelism();
+            }).toList());
+            System.out.println("carriers after each check: " + carriers.join());
         }
 
     }
