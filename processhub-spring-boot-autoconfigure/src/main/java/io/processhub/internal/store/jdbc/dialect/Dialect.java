@@ -21,8 +21,11 @@ import org.springframework.jdbc.datasource.init.DatabasePopulator;
  * it in {@link Dialects}. {@code SchemaScriptTest} generates the scripts for migration
  * tools. The default methods suit a database without special needs.
  * <p>
- * Besides standard SQL, the stores use {@code NOWAIT}, {@code SKIP LOCKED} and a
- * {@code SELECT} without a table.
+ * The stores use SQL that the supported databases share: {@code FOR UPDATE} with
+ * {@code NOWAIT} and {@code SKIP LOCKED}, a {@code SELECT} without a table, boolean
+ * columns, a row limit without an order, and an insert of several rows. They also
+ * distinguish an empty text from null. A database that lacks one of these, such as SQL
+ * Server or Oracle, needs further methods here.
  */
 public interface Dialect {
 
