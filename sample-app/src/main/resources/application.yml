@@ -74,3 +74,15 @@ logging:
     io.processhub.HubScheduled: error   # no warning about divergence, because a summary that is logged twice is harmless
     org.apache: warn
     org.springframework: warn
+
+---
+# The active-passive profile has no incidents.
+spring:
+  config:
+    activate:
+      on-profile: "!active-passive"
+processhub:
+  messages:
+    receivers:
+      incident:
+        max-concurrent: 16          # in the whole cluster; reports go first, and the monitors' escalations take turns

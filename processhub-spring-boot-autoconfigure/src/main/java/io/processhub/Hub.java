@@ -346,6 +346,33 @@ public interface Hub {
             throw new UnsupportedOperationException("cancelMessage");
         }
 
+        /**
+         * Pause some messages.
+         * @param messages the messages to pause
+         * @param duration how long the pause lasts, or {@code null} if it has no end
+         * @return the pause
+         */
+        default MessagePause pauseMessages(MessageSelector messages, @Nullable Duration duration) {
+            throw new UnsupportedOperationException("pauseMessages");
+        }
+
+        /**
+         * End the pauses that have an equal selector.
+         * @param messages the selector of the pauses
+         * @return whether there was such a pause
+         */
+        default boolean resumeMessages(MessageSelector messages) {
+            throw new UnsupportedOperationException("resumeMessages");
+        }
+
+        /**
+         * Read the current pauses of messages.
+         * @return the pauses, oldest first
+         */
+        default List<MessagePause> messagePauses() {
+            throw new UnsupportedOperationException("messagePauses");
+        }
+
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.processhub;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -333,6 +334,53 @@ public interface HubCallOperations {
      */
     default void cancelMessage(String id, String name) {
         throw new UnsupportedOperationException("cancelMessage");
+    }
+
+    /**
+     * Pause some messages until they are {@linkplain #resumeMessages resumed}. A second
+     * after this method has returned, none of them starts on any member. Running messages
+     * end, and sending still succeeds.
+     * <p>
+     * The pause is stored at once, outside the current transaction, and replaces an
+     * earlier pause with an equal selector. This method blocks.
+     * @param messages the messages to pause
+     * @return the pause
+     * @throws IllegalArgumentException if no member has the type or the limit
+     * @throws ProcessHubException if the hub has no store for messages
+     * @throws RuntimeException if the database is unavailable
+     */
+    default MessagePause pauseMessages(MessageSelector messages) {
+        throw new UnsupportedOperationException("pauseMessages");
+    }
+
+    /**
+     * Pause some messages for a time.
+     * @param messages the messages to pause
+     * @param duration how long the pause lasts, at most 365 days
+     * @return the pause
+     * @see #pauseMessages(MessageSelector)
+     */
+    default MessagePause pauseMessages(MessageSelector messages, Duration duration) {
+        throw new UnsupportedOperationException("pauseMessages");
+    }
+
+    /**
+     * End the pauses that have an equal selector, including those that a receiver has set
+     * with a {@link MessagePostponedException}. Other pauses of the same messages
+     * continue. This method blocks.
+     * @param messages the selector of the pauses
+     * @return whether there was such a pause
+     */
+    default boolean resumeMessages(MessageSelector messages) {
+        throw new UnsupportedOperationException("resumeMessages");
+    }
+
+    /**
+     * Read the current pauses of messages from the database. This method blocks.
+     * @return the pauses, oldest first
+     */
+    default List<MessagePause> messagePauses() {
+        throw new UnsupportedOperationException("messagePauses");
     }
 
 }

@@ -60,13 +60,36 @@ public final class HubMessage {
 
     private final @Nullable HubMessage compensation;
 
+    private final @Nullable String group;
+
+    private final Priority priority;
+
     private HubMessage(Target<?> target, Duration delay, @Nullable Instant time, @Nullable String name,
-            @Nullable HubMessage compensation) {
+            @Nullable HubMessage compensation, @Nullable String group, Priority priority) {
         this.target = target;
         this.delay = delay;
         this.time = time;
         this.name = name;
         this.compensation = compensation;
+        this.group = group;
+        this.priority = priority;
+    }
+
+    /**
+     * Decides which messages start first while others wait for a limit. If all three have
+     * a backlog, they share the starts in the ratio 9 : 3 : 1.
+     */
+    public enum Priority {
+
+        /** For work that a user waits for. */
+        HIGH,
+
+        /** The default. */
+        NORMAL,
+
+        /** For bulk work. */
+        LOW
+
     }
 
     /**
@@ -108,7 +131,8 @@ public final class HubMessage {
      * @return the message
      */
     public static <T> HubMessage toEntity(Class<T> api, String id, Call<T> call) {
-        return new HubMessage(new Target<>(api, id, true, call), Duration.ZERO, null, null, null);
+        return new HubMessage(new Target<>(api, id, true, call), Duration.ZERO, null, null, null, null,
+                Priority.NORMAL);
     }
 
     /**
@@ -121,7 +145,8 @@ public final class HubMessage {
      * @return the message
      */
     public static <T> HubMessage toChild(Class<T> api, String id, Call<T> call) {
-        return new HubMessage(new Target<>(api, id, false, call), Duration.ZERO, null, null, null);
+        return new HubMessage(new Target<>(api, id, false, call), Duration.ZERO, null, null, null, null,
+                Priority.NORMAL);
     }
 
     /**
@@ -130,7 +155,7 @@ public final class HubMessage {
      * @return the modified copy
      */
     public HubMessage after(Duration delay) {
-        return new HubMessage(this.target, delay, null, this.name, this.compensation);
+        return new HubMessage(this.target, delay, null, this.name, this.compensation, this.group, this.priority);
     }
 
     /**
@@ -140,7 +165,7 @@ public final class HubMessage {
      */
     public HubMessage at(Instant time) {
         return new HubMessage(this.target, Duration.ZERO, Objects.requireNonNull(time, "time"), this.name,
-                this.compensation);
+                this.compensation, this.group, this.priority);
     }
 
     /**
@@ -152,13 +177,38 @@ public final class HubMessage {
      * @throws IllegalArgumentException if the name is blank or too long
      */
     public HubMessage named(String name) {
-        if (name.isBlank() || name.length() > MAX_NAME_LENGTH) {
-            throw new IllegalArgumentException(
-                    "message name: " + (name.isBlank() ? "blank" : name.length() + " characters") + " (expected: 1 to "
-                            + MAX_NAME_LENGTH + " characters)");
-        }
-        Values.requireWellFormed("message name", name);
-        return new HubMessage(this.target, this.delay, this.time, name, this.compensation);
+        requireName("message name", name);
+        return new HubMessage(this.target, this.delay, this.time, name, this.compensation, this.group, this.priority);
+    }
+
+    static void requireName(String what, String name) {
+        Values.check(!name.isBlank() && name.length() <= MAX_NAME_LENGTH, what,
+                name.isBlank() ? "blank" : name.length() + " characters", "1 to " + MAX_NAME_LENGTH + " characters");
+        Values.requireWellFormed(what, name);
+    }
+
+    /**
+     * Put the message in a group, such as its tenant. Under a limit, groups take turns,
+     * and each can have a limit of its own. A group can also be
+     * {@linkplain ProcessHubOperations#pauseMessages paused}.
+     * @param group the group, at most 512 characters
+     * @return the modified copy
+     * @throws IllegalArgumentException if the group is blank or too long
+     */
+    public HubMessage inGroup(String group) {
+        requireName("message group", group);
+        return new HubMessage(this.target, this.delay, this.time, this.name, this.compensation, group, this.priority);
+    }
+
+    /**
+     * Set the priority under a limit. A message never overtakes its sender's earlier
+     * messages to the same receiver; those start in its place.
+     * @param priority the priority
+     * @return the modified copy
+     */
+    public HubMessage withPriority(Priority priority) {
+        return new HubMessage(this.target, this.delay, this.time, this.name, this.compensation, this.group,
+                Objects.requireNonNull(priority, "priority"));
     }
 
     /**
@@ -167,7 +217,8 @@ public final class HubMessage {
      * <p>
      * A compensated dead letter cannot be retried, and is deleted
      * {@code processhub.durability.key-retention} after it was due.
-     * @param compensation a message without a delay, a name or a compensation of its own
+     * @param compensation a message without options; it gets this message's group and
+     * priority
      * @return the modified copy
      * @throws IllegalArgumentException if the compensation has such an option
      */
@@ -177,7 +228,11 @@ public final class HubMessage {
             throw new IllegalArgumentException(
                     "An onFailure message cannot have a delay, a name or its own onFailure message");
         }
-        return new HubMessage(this.target, this.delay, this.time, this.name, compensation);
+        if (compensation.group != null || compensation.priority != Priority.NORMAL) {
+            throw new IllegalArgumentException(
+                    "An onFailure message cannot have its own group or priority. It gets those of the failed message.");
+        }
+        return new HubMessage(this.target, this.delay, this.time, this.name, compensation, this.group, this.priority);
     }
 
     /**
@@ -211,6 +266,22 @@ public final class HubMessage {
      */
     public @Nullable HubMessage compensation() {
         return this.compensation;
+    }
+
+    /**
+     * Return the group.
+     * @return the group, or {@code null} if the message has none
+     */
+    public @Nullable String group() {
+        return this.group;
+    }
+
+    /**
+     * Return the priority.
+     * @return the priority
+     */
+    public Priority priority() {
+        return this.priority;
     }
 
 }

@@ -10,12 +10,13 @@ package io.processhub;
  * <li>{@link HubClusterOperations} operates the cluster.</li>
  * </ul>
  * <p>
- * All methods may be called from any thread, and none of them blocks, with one exception:
- * finding, listing or restarting active entities waits for the members that run them, for
- * up to three seconds per page. Operations that involve other members return a future or
- * take effect asynchronously. Other lookups read this member's local view of the
- * registry, so they need no network access and may be slightly out of date. They throw a
- * {@link ProcessHubException} while this member does not know the children yet.
+ * All methods may be called from any thread. Two kinds of them block: sending, canceling,
+ * pausing and resuming messages runs SQL, and finding, listing or restarting active
+ * entities waits for the members that run them, for up to three seconds per page. Other
+ * operations that involve other members return a future or take effect asynchronously.
+ * Other lookups read this member's local view of the registry, so they need no network
+ * access and may be slightly out of date. They throw a {@link ProcessHubException} while
+ * this member does not know the children yet.
  * <p>
  * A child ID that is not a valid {@link ChildKey} causes an
  * {@link IllegalArgumentException}.

@@ -281,6 +281,27 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     @Override
+    public MessagePause pauseMessages(MessageSelector messages) {
+        return this.hub.calls().pauseMessages(messages, null);
+    }
+
+    @Override
+    public MessagePause pauseMessages(MessageSelector messages, Duration duration) {
+        Values.requirePositive("duration", duration);
+        return this.hub.calls().pauseMessages(messages, duration);
+    }
+
+    @Override
+    public boolean resumeMessages(MessageSelector messages) {
+        return this.hub.calls().resumeMessages(messages);
+    }
+
+    @Override
+    public List<MessagePause> messagePauses() {
+        return this.hub.calls().messagePauses();
+    }
+
+    @Override
     public List<Member> members() {
         return this.hub.members();
     }

@@ -43,6 +43,8 @@ public final class HubHealthIndicator implements HealthIndicator {
 
     private static final int MAX_STACKS = 3;
 
+    private static final int MAX_PAUSES = 3;
+
     private final Hub hub;
 
     private final Lifecycle lifecycle;
@@ -115,6 +117,10 @@ public final class HubHealthIndicator implements HealthIndicator {
         MessageBacklog messages = MessageBacklog.of(vitals.messages());
         if (messages.late() || messages.dead() > 0) {
             details.put("messages", messages);
+        }
+        List<String> pauses = hub.messages().pauses().describe(MAX_PAUSES);
+        if (!pauses.isEmpty()) {
+            details.put("messagePauses", pauses);
         }
         if (!vitals.stalled().isEmpty()) {
             details.put("stalled", vitals.stalled());

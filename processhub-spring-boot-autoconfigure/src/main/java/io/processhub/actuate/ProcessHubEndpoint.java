@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.processhub.MessageSelector;
 import io.processhub.internal.actuate.AuditTrail;
 import io.processhub.internal.actuate.ChildDetails;
 import io.processhub.internal.actuate.ChildPage;
@@ -16,6 +17,7 @@ import io.processhub.internal.actuate.HubActions;
 import io.processhub.internal.actuate.HubOverview;
 import io.processhub.internal.actuate.HubSummary;
 import io.processhub.internal.actuate.MessageOperations;
+import io.processhub.internal.actuate.MessagePauseOperations;
 import io.processhub.internal.actuate.MoveJournal;
 import io.processhub.internal.actuate.MovePage;
 import io.processhub.internal.actuate.OperatedHub;
@@ -93,14 +95,15 @@ public final class ProcessHubEndpoint {
     private static final int ACCEPTED = 202;
 
     private static final List<String> PARTS = List.of("members", "children", "child", "ended", "moves", "ring", "plan",
-            "schedules", "state", "summary", "entities", "entity", "messages");
+            "schedules", "state", "summary", "entities", "entity", "messages", "message-groups", "message-pauses");
 
     /**
      * The actions that respond only after they have completed. All other actions respond
      * with 202 as soon as they are accepted.
      */
     private static final Set<String> DONE = Set.of("start", "stop", "pause", "resume", "move", "discard-message",
-            "discard-dead-letters", "replace-state", "delete-entity");
+            "discard-dead-letters", "discard-messages", "pause-messages", "resume-messages", "replace-state",
+            "delete-entity");
 
     private final List<OperatedHub> hubs;
 
@@ -166,13 +169,14 @@ public final class ProcessHubEndpoint {
      * @param hub the ID of the hub
      * @param part one of "members", {@code children}, {@code child}, {@code ended},
      * {@code moves}, {@code ring}, {@code plan}, {@code schedules}, {@code state},
-     * {@code entities}, {@code entity}, {@code messages} and {@code summary}
+     * {@code entities}, {@code entity}, {@code messages}, {@code message-groups},
+     * {@code message-pauses} and {@code summary}
      * @param tag the tag to filter by ({@code children})
      * @param member the boot ID or address of the member to filter by ({@code children},
      * {@code moves}) or whose weight would change ({@code plan})
      * @param state the state to filter by ({@code children}, {@code messages})
      * @param limit the maximum number of entries ({@code children}, {@code entities},
-     * {@code messages}, {@code moves}, {@code
+     * {@code messages}, {@code message-groups}, {@code moves}, {@code
      * plan})
      * @param after the {@code next} value of the previous page ({@code children},
      * {@code entities}, {@code messages}, {@code
@@ -183,22 +187,51 @@ public final class ProcessHubEndpoint {
      * @param leave the boot ID or address of a member that would leave ({@code plan})
      * @param weight the weight of the member that would join or change ({@code plan})
      * @param type the child type to filter by ({@code children}, {@code entities},
-     * {@code entity})
+     * {@code entity}, {@code messages}, {@code message-groups})
      * @param search a part of the child ID to filter by, in any case ({@code children}),
      * or words in the receiver, method or error ({@code messages})
      * @param prefix the beginning of the IDs to list ({@code entities})
+     * @param group the group to filter by ({@code messages})
      * @return the requested part, or a problem that explains why the request was rejected
      */
     @ReadOperation
     public WebEndpointResponse<Object> part(SecurityContext context, @Selector String hub, @Selector String part,
             @Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
             @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
-            @Nullable String weight, @Nullable String type, @Nullable String search, @Nullable String prefix) {
+            @Nullable String weight, @Nullable String type, @Nullable String search, @Nullable String prefix,
+            @Nullable String group) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.read(context, part);
         }
-        Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search, prefix);
+        Query query = new Query(tag, member, state, limit, after, id, join, leave, weight, type, search, prefix, group);
         return EndpointResponses.of(OK, () -> part(context, find(hub), part, query));
+    }
+
+    /**
+     * Return one aspect of a hub, without a {@code group}.
+     * @param context the security context
+     * @param hub the ID of the hub
+     * @param part the name of the part
+     * @param tag the request parameter of that name
+     * @param member the request parameter of that name
+     * @param state the request parameter of that name
+     * @param limit the request parameter of that name
+     * @param after the request parameter of that name
+     * @param id the request parameter of that name
+     * @param join the request parameter of that name
+     * @param leave the request parameter of that name
+     * @param weight the request parameter of that name
+     * @param type the request parameter of that name
+     * @param search the request parameter of that name
+     * @param prefix the request parameter of that name
+     * @return the response
+     */
+    public WebEndpointResponse<Object> part(SecurityContext context, String hub, String part, @Nullable String tag,
+            @Nullable String member, @Nullable String state, @Nullable String limit, @Nullable String after,
+            @Nullable String id, @Nullable String join, @Nullable String leave, @Nullable String weight,
+            @Nullable String type, @Nullable String search, @Nullable String prefix) {
+        return part(context, hub, part, tag, member, state, limit, after, id, join, leave, weight, type, search, prefix,
+                null);
     }
 
     /**
@@ -240,6 +273,8 @@ public final class ProcessHubEndpoint {
             case "entities" -> EntityView.list(hub, query, values(context));
             case "entity" -> EntityView.find(hub, query, values(context));
             case "messages" -> new MessageOperations(hub).list(query, values(context));
+            case "message-groups" -> new MessageOperations(hub).groups(query);
+            case "message-pauses" -> new MessagePauseOperations(hub).list();
             case "summary" -> HubSummary.of(hub, this.moves.of(hub.id()));
             default -> throw RejectedRequestException.unknown("part", part, PARTS);
         };
@@ -259,8 +294,8 @@ public final class ProcessHubEndpoint {
      * {@code drain}, {@code
      * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger},
      * {@code retry-message}, {@code discard-message}, {@code retry-dead-letters},
-     * {@code discard-dead-letters}, {@code replace-state}, {@code delete-entity} and
-     * {@code
+     * {@code discard-dead-letters}, {@code discard-messages}, {@code pause-messages},
+     * {@code resume-messages}, {@code replace-state}, {@code delete-entity} and {@code
      * reset-cluster-size}
      * @param id the ID of the child ({@code start}, {@code stop}, {@code pause},
      * {@code resume}, {@code restart}, {@code
@@ -273,7 +308,8 @@ public final class ProcessHubEndpoint {
      * @param force {@code true} to allow a size greater than the number of visible
      * members ({@code reset-cluster-size})
      * @param type the child type ({@code replace-state}, {@code delete-entity},
-     * {@code start}, {@code pause}, {@code resume})
+     * {@code start}, {@code pause}, {@code resume}, and the actions that take a
+     * {@code group})
      * @param args the child's arguments as JSON ({@code start})
      * @param tags the child's tags, separated by commas ({@code start})
      * @param tag the tag of the affected children ({@code pause}, {@code resume})
@@ -281,7 +317,14 @@ public final class ProcessHubEndpoint {
      * @param revision the revision of the state to replace ({@code replace-state})
      * @param json the new state ({@code replace-state})
      * @param search words that the receiver, method or error must contain
-     * ({@code retry-dead-letters}, {@code discard-dead-letters})
+     * ({@code retry-dead-letters}, {@code discard-dead-letters},
+     * {@code discard-messages})
+     * @param limit the name of a limit of messages (the actions that take a
+     * {@code group})
+     * @param group the group of messages ({@code pause-messages},
+     * {@code resume-messages}, {@code discard-messages})
+     * @param duration how long the pause lasts, such as {@code 30m}
+     * ({@code pause-messages})
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */
@@ -290,7 +333,7 @@ public final class ProcessHubEndpoint {
             @Nullable String id, @Nullable String member, @Nullable String members, @Nullable String weight,
             @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags,
             @Nullable String tag, @Nullable String slot, @Nullable String revision, @Nullable String json,
-            @Nullable String search) {
+            @Nullable String search, @Nullable String limit, @Nullable String group, @Nullable String duration) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.write(operation);
         }
@@ -302,15 +345,50 @@ public final class ProcessHubEndpoint {
                 case "discard-message" -> new MessageOperations(named).discard(id, slot);
                 case "retry-dead-letters" -> new MessageOperations(named).retryAll(search, values(context));
                 case "discard-dead-letters" -> new MessageOperations(named).discardAll(search, values(context));
+                case "discard-messages" ->
+                    new MessageOperations(named).discardPending(type, limit, group, search, values(context));
+                case "pause-messages" ->
+                    new MessagePauseOperations(named).pause(new MessageSelector(type, limit, group), duration);
+                case "resume-messages" ->
+                    new MessagePauseOperations(named).resume(new MessageSelector(type, limit, group));
                 case "replace-state" -> new EntityActions(named, type, id).replace(revision, json, values(context));
                 case "delete-entity" -> new EntityActions(named, type, id).delete();
                 default ->
                     new HubActions(named, id, member, members, weight, force, type, args, tags, tag).act(operation);
             });
         });
-        this.audit.write(context, operation,
-                new AuditTrail.ActionParameters(hub, id, member, members, weight, tag, type, search), answer);
+        this.audit.write(context, operation, new AuditTrail.ActionParameters(hub, id, member, members, weight, tag,
+                type, search, limit, group, duration), answer);
         return answer;
+    }
+
+    /**
+     * Perform an operator action that needs no {@code limit}, {@code group} or
+     * {@code duration}.
+     * @param context the security context
+     * @param hub the ID of the hub
+     * @param operation the name of the action
+     * @param id the request parameter of that name
+     * @param member the request parameter of that name
+     * @param members the request parameter of that name
+     * @param weight the request parameter of that name
+     * @param force the request parameter of that name
+     * @param type the request parameter of that name
+     * @param args the request parameter of that name
+     * @param tags the request parameter of that name
+     * @param tag the request parameter of that name
+     * @param slot the request parameter of that name
+     * @param revision the request parameter of that name
+     * @param json the request parameter of that name
+     * @param search the request parameter of that name
+     * @return the response
+     */
+    public WebEndpointResponse<Object> act(SecurityContext context, String hub, String operation, @Nullable String id,
+            @Nullable String member, @Nullable String members, @Nullable String weight, @Nullable String force,
+            @Nullable String type, @Nullable String args, @Nullable String tags, @Nullable String tag,
+            @Nullable String slot, @Nullable String revision, @Nullable String json, @Nullable String search) {
+        return act(context, hub, operation, id, member, members, weight, force, type, args, tags, tag, slot, revision,
+                json, search, null, null, null);
     }
 
     /**

@@ -34,7 +34,6 @@ import io.processhub.ProcessHubOperations;
 import io.processhub.Role;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.test.StandaloneChildRunner;
 import io.processhub.internal.test.StandaloneMessages;
 import io.processhub.internal.type.EarlyContext;
@@ -74,7 +73,8 @@ public final class ChildTestKit implements AutoCloseable {
     /** This kit and those that it exchanges messages with. */
     private final Set<ChildTestKit> connected = new CopyOnWriteArraySet<>(Set.of(this));
 
-    private final StandaloneMessages messages = new StandaloneMessages(() -> this.clock.instant());
+    private final StandaloneMessages messages = new StandaloneMessages(() -> this.clock.instant(),
+            this::connectedMessages);
 
     /**
      * The class of the child, or null if the test instantiates a {@link ChildProcess}.
@@ -236,6 +236,10 @@ public final class ChildTestKit implements AutoCloseable {
         this.connected.addAll(other.connected);
         this.connected.forEach((kit) -> kit.connected.addAll(this.connected));
         return this;
+    }
+
+    private List<StandaloneMessages> connectedMessages() {
+        return this.connected.stream().map((kit) -> kit.messages).toList();
     }
 
     private Object instantiate(ChildContext<@Nullable Object> context) {
@@ -538,15 +542,17 @@ public final class ChildTestKit implements AutoCloseable {
      */
     private Instant deliverMessage() {
         Map<ChildKey, StandaloneChildRunner> receivers = new HashMap<>();
-        this.connected.stream()
-            .filter((kit) -> kit.running != null)
-            .forEach((kit) -> receivers.put(kit.spec.key(), kit.running()));
+        Map<ChildKey, String> types = new HashMap<>();
+        this.connected.stream().filter((kit) -> kit.running != null).forEach((kit) -> {
+            receivers.put(kit.spec.key(), kit.running());
+            types.put(kit.spec.key(), kit.spec.type());
+        });
         Instant next = Instant.MAX;
         for (ChildTestKit kit : this.connected) {
-            StoredMessage message = kit.messages.next(receivers.keySet()).orElse(null);
-            Instant due = (message != null) ? kit.messages.timeOf(message) : Instant.MAX;
-            if (message != null && !due.isAfter(this.clock.instant())) {
-                kit.messages.deliver(message, Objects.requireNonNull(receivers.get(message.receiver())));
+            StandaloneMessages.Due first = kit.messages.next(types).orElse(null);
+            Instant due = (first != null) ? first.time() : Instant.MAX;
+            if (first != null && !due.isAfter(this.clock.instant())) {
+                kit.messages.deliver(first, Objects.requireNonNull(receivers.get(first.message().receiver())));
                 return due;
             }
             next = due.isBefore(next) ? due : next;

@@ -448,8 +448,8 @@ public final class ClusterTestKit implements AutoCloseable {
 
     /**
      * Wait until every message that is due has taken effect or is a dead letter. Under a
-     * {@link TestClock}, a message that has failed is retried only when the clock
-     * advances.
+     * {@link TestClock}, a message that has failed or was postponed is retried only when
+     * the clock advances. A paused message also counts as due.
      */
     public void awaitMessages() {
         MessageDelivery delivery = members().getFirst().bean(LocalHub.class).messages();

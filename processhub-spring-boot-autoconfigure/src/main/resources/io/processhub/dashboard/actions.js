@@ -5,6 +5,7 @@ import { button, children, count, findMember, mainReplica, memberName, number } 
 /** The operator actions, with their confirmations and results. Each function takes the view's context and returns a button. */
 
 const TOAST_DURATION = 6_000;
+const PAUSE_DURATIONS = [["", "Until resumed"], ["5m", "5 minutes"], ["30m", "30 minutes"], ["2h", "2 hours"], ["1d", "1 day"]];
 const JOINING_MEMBER = "new-member:5701";
 
 const dialog = document.getElementById("dialog");
@@ -122,6 +123,34 @@ export function retryOrDiscardAll(context, search) {
     confirmed(context, "Discard all", subject, "This includes those on other pages. They will never be delivered. This cannot be undone.",
       "discard-dead-letters", fields, done("Discarded"), { class: "danger" }),
   ];
+}
+
+/** Name the messages of a type, a limit or a group. */
+export const selection = ({ type, limit, group }) =>
+  [group && `group ${group}`, type && `type ${type}`, limit && `limit ${limit}`].filter(Boolean).join(" of ");
+
+const selector = ({ type, limit, group }) => ({ type: type || undefined, limit: limit || undefined, group: group || undefined });
+
+export const pauseMessages = (context, messages) => offer(context, "Pause", `messages of ${selection(messages)}`, async () => {
+  const duration = h("select", { id: "duration" }, PAUSE_DURATIONS.map(([value, text]) => h("option", { value }, text)));
+  if (await ask(`Pause the messages of ${selection(messages)}?`, "Running messages end, and new ones wait. The pause survives deployments.", "Pause",
+    h("label", {}, "Duration", duration))) {
+    perform(context, "pause-messages", { ...selector(messages), duration: duration.value || undefined },
+      (pause) => `Paused the messages of ${selection(messages)}. ${pause.warning ?? ""}`);
+  }
+});
+
+export const resumeMessages = (context, messages) => offer(context, "Resume", `messages of ${selection(messages)}`,
+  () => perform(context, "resume-messages", selector(messages), `Resumed the messages of ${selection(messages)}.`));
+
+/** Offer to discard all pending messages that match the filters, of which there must be one. */
+export function discardPending(context, { type, group, search }) {
+  const words = search?.trim() || undefined;
+  const subject = ["pending messages", (type || group) && `of ${selection({ type, group })}`, words && `that match ${words}`].filter(Boolean).join(" ");
+  return (type || group || words) && confirmed(context, "Discard all", subject,
+    "This includes delayed messages and those on other pages. They will never be delivered, and their onFailure messages are not sent. This cannot be undone.",
+    "discard-messages", { ...selector({ type, group }), search: words },
+    (result) => `Discarded ${count(result.count, "message")}.${result.more ? " Repeat the action for the rest." : ""}`, { class: "danger" });
 }
 
 export const deleteEntity = (context, { type, id }) => confirmed(context, "Delete", id,

@@ -1,10 +1,13 @@
-import { discardMessage, retryMessage, retryOrDiscardAll } from "./actions.js";
+import { discardMessage, discardPending, pauseMessages, resumeMessages, retryMessage, retryOrDiscardAll, selection } from "./actions.js";
 import { read } from "./api.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
+import { href } from "./route.js";
 import { SHOW_VALUES, card, childLink, code, count, duration, empty, errorText, heading, number, relativeTime, table } from "./widgets.js";
 
-/** The stored messages in one state, in the order of their times. */
+/** The pauses, limits and backlogs of messages, and the stored messages in one state in the order of their times. */
+
+const GROUPS = 5;
 
 const KINDS = [["dead", "Dead letters"], ["pending", "Pending"], ["compensated", "Compensated"]];
 
@@ -12,7 +15,8 @@ const args = (message) => (message.argsStatus === "SHOWN" ? code(message.args, `
   : h("span", { class: "quiet" }, message.argsStatus === "HIDDEN" ? `Hidden. See ${SHOW_VALUES}.` : "Too large to show."));
 
 const rows = (context, found) => table([
-  ["Message", ({ id, receiver, method, sender, error }) => [childLink(receiver), h("code", {}, method), h("small", { title: `Sent by ${sender}` }, id),
+  ["Message", ({ id, receiver, method, sender, error, group, priority }) => [childLink(receiver), h("code", {}, method), h("small", { title: `Sent by ${sender}` }, id),
+    group && h("small", {}, `Group ${group}`), priority !== "NORMAL" && h("small", {}, `Priority ${priority.toLowerCase()}`),
     error && h("code", { class: "error" }, errorText(error))], "lead wide"],
   ["Arguments", args, "lead"],
   ["Due", ({ dueAt }) => relativeTime(dueAt)],
@@ -21,28 +25,76 @@ const rows = (context, found) => table([
     h("div", { class: "buttons" }, message.state === "DEAD" && retryMessage(context, message), discardMessage(context, message)), "actions"],
 ], found, ({ id }) => id);
 
-const limits = (found) => card("limits", "Limits", null, table([
-  ["Limit", ({ name, types }) => [name, h("small", {}, types.join(", "))], "lead wide"],
-  ["At once", ({ maxConcurrent }) => maxConcurrent ?? "Any"],
-  ["Per second", ({ maxPerSecond }) => maxPerSecond ?? "Any"],
+const allowance = (total, perGroup) => [total ?? "Any", perGroup && h("small", {}, `${perGroup} per group`)];
+
+const backlog = [
   ["Due messages", ({ due }) => number(due)],
   ["Longest wait", ({ due, oldestSeconds }) => (due > 0 ? duration(oldestSeconds * 1000) : "None")],
+];
+
+const actions = (context, render) => context.mayAct && ["Actions", (row) => h("div", { class: "buttons" }, render(row)), "actions"];
+
+const limits = (context, found) => card("limits", "Limits", null, table([
+  ["Limit", ({ name, types }) => [name, h("small", {}, types?.join(", "))], "lead wide"],
+  ["At once", ({ maxConcurrent, maxConcurrentPerGroup }) => allowance(maxConcurrent, maxConcurrentPerGroup)],
+  ["Per second", ({ maxPerSecond, maxPerSecondPerGroup }) => allowance(maxPerSecond, maxPerSecondPerGroup)],
+  ...backlog,
+  actions(context, ({ name }) => pauseMessages(context, { limit: name })),
 ], found, ({ name }) => name));
+
+const pauses = (context, found) => card("pauses", "Pauses", h("span", { class: "quiet" }, count(found.count, "pause")),
+  found.pauses[0].warning && h("p", { class: "notice bad" }, found.pauses[0].warning),
+  table([
+    ["Messages of", (pause) => selection(pause), "lead wide"],
+    ["Set by", ({ by, since }) => [by, h("small", {}, relativeTime(since))], "lead"],
+    ["Ends", ({ until }) => (until ? relativeTime(until) : "When resumed")],
+    actions(context, (pause) => resumeMessages(context, pause)),
+  ], found.pauses.slice(0, PAGE_SIZE), (pause) => JSON.stringify([selection(pause), pause.by, pause.since])));
+
+/** List the largest backlogs, followed by the oldest of the others. */
+function groups(context, { count: total, largest = [], oldest = [] }) {
+  const found = [...largest, ...oldest.filter(({ group }) => !largest.some((row) => row.group === group))];
+  return found.length > 0 && card("groups", "Largest and oldest backlogs", h("span", { class: "quiet" }, count(total, "group")), table([
+    ["Group", ({ group, types = [] }) => [group ? h("a", { class: "id", href: href("messages", { state: "pending", group }) }, group) : "No group",
+      h("small", {}, types.join(", "))], "lead wide"],
+    ...backlog,
+    actions(context, ({ group }) => group && pauseMessages(context, { group })),
+  ], found, ({ group }) => JSON.stringify(group ?? null)));
+}
+
+/** The filters of the list also select what these actions apply to. */
+function bulkActions(context, page) {
+  const { state, type, group, search } = context.params;
+  if (state === "pending") {
+    return [(type || group) && pauseMessages(context, { type, group }), page?.messages?.length > 0 && discardPending(context, { type, group, search })];
+  }
+  return page?.messages?.[0]?.state === "DEAD" && !type && !group && retryOrDiscardAll(context, search?.trim());
+}
 
 export const messages = {
   title: () => "Messages",
 
-  load: async (hub, { state, search, after }, earlier, summary) => (await summary).messages && read(hub, "messages", { state, search, after, limit: PAGE_SIZE }),
+  async load(hub, { state, type, group, search, after }, earlier, summary) {
+    return (await summary).messages && Promise.all([read(hub, "messages", { state, type, group, search, after, limit: PAGE_SIZE }),
+      read(hub, "message-pauses"), read(hub, "message-groups", { limit: GROUPS })]);
+  },
 
-  render: (context, page) => [
-    h("div", { class: "title" }, heading("Messages"),
-      page?.messages[0]?.state === "DEAD" && h("div", { class: "buttons" }, retryOrDiscardAll(context, context.params.search?.trim()))),
-    context.summary.messageLimits?.length > 0 && limits(context.summary.messageLimits),
-    h("section", { id: "messages", class: "card", "aria-label": "Messages" },
-      !context.summary.messages ? empty("Messages need a database. See processhub.durability.store.") : [
-        filterForm(context, (input, select) => [select("state", "State", KINDS), input("search", "Search", "Receiver, method or error")]),
-        page && (page.messages.length > 0 ? rows(context, page.messages) : empty(context.params.search ? "No messages on this page match the search." : "No messages are in this state.")),
-        pager(context, page, count(page?.messages.length ?? 0, "message")),
-      ]),
-  ],
+  render(context, loaded) {
+    const [page, paused, backlogs] = loaded || [];
+    const { type, group, search } = context.params;
+    return [
+      h("div", { class: "title" }, heading("Messages"), h("div", { class: "buttons" }, bulkActions(context, page))),
+      paused?.count > 0 && pauses(context, paused),
+      context.summary.messageLimits?.length > 0 && limits(context, context.summary.messageLimits),
+      backlogs && groups(context, backlogs),
+      h("section", { key: "messages", id: "messages", class: "card", "aria-label": "Messages" },
+        !context.summary.messages ? empty("Messages need a database. See processhub.durability.store.") : [
+          filterForm(context, (input, select) => [select("state", "State", KINDS), input("search", "Search", "Receiver, method or error"),
+            input("type", "Type", "Exact type"), input("group", "Group", "Exact group")]),
+          page && (page.messages?.length > 0 ? rows(context, page.messages)
+            : empty(search || type || group ? "No messages on this page match the filters." : "No messages are in this state.")),
+          pager(context, page, count(page?.messages?.length ?? 0, "message")),
+        ]),
+    ];
+  },
 };

@@ -24,6 +24,11 @@ import io.processhub.StateWatch;
 import io.processhub.autoconfigure.ProcessHubAutoConfiguration;
 import io.processhub.durability.ProcessHubDataSource;
 import io.processhub.generated.Journal.Kind;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessageEncoder;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.support.CommandServer;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +57,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ImportAutoConfiguration({ ProcessHubAutoConfiguration.class, PropertyPlaceholderAutoConfiguration.class,
         DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
         JdbcTemplateAutoConfiguration.class, TransactionAutoConfiguration.class, HibernateJpaAutoConfiguration.class })
-@Import({ Worker.class, Children.PlainAccount.class, Children.TransactionalAccount.class, Children.Job.class })
+@Import({ Worker.class, Children.PlainAccount.class, Children.TransactionalAccount.class, Children.Job.class,
+        Children.Hanging.class })
 class Application {
 
     /** Code that runs on a member. It is serialized if that is another JVM. */
@@ -68,7 +74,11 @@ class Application {
 
     private final ObjectProvider<TransactionTemplate> transactions;
 
-    Application(@Value("${test.journal}") String file, ObjectProvider<TransactionTemplate> transactions) {
+    private final ApplicationContext context;
+
+    Application(@Value("${test.journal}") String file, ObjectProvider<TransactionTemplate> transactions,
+            ApplicationContext context) {
+        this.context = context;
         this.transactions = transactions;
         this.journal = new Journal(Path.of(file));
         UnsynchronizedAppenderBase<ILoggingEvent> warnings = new UnsynchronizedAppenderBase<>() {
@@ -110,6 +120,15 @@ class Application {
         catch (Exception ex) {
             return ("error " + ex + ": " + NestedExceptionUtils.getMostSpecificCause(ex)).replace('\n', ' ');
         }
+    }
+
+    /** Discard the pending messages of a group, as the endpoint does. */
+    Object discard(String group) {
+        MessageDelivery delivery = this.context.getBean(LocalHub.class).messages();
+        MessageStore store = delivery.requireDatabase().messages();
+        return store.discardAll(store
+            .list(StoredMessage.Status.PENDING, null, 10, (message) -> group.equals(MessageEncoder.groupOf(message)))
+            .messages(), delivery.now());
     }
 
     Object inTransaction(TransactionCallback<Object> action) {

@@ -146,11 +146,14 @@ final class Audit {
         return busyUntil.isBefore(to) ? free.plus(Duration.between(busyUntil, to)) : free;
     }
 
+    /** A discarded message keeps its status, but is in no inbox. */
     boolean hasPendingMessages(String receivers) {
         try {
             return !this.database.jdbc()
-                .queryForList("select 1 from " + this.database.tablePrefix()
-                        + "MESSAGE where status = 'PENDING' and receiver like ?", receivers)
+                .queryForList(
+                        "select 1 from " + this.database.tablePrefix()
+                                + "MESSAGE where status = 'PENDING' and inbox is not null and receiver like ?",
+                        receivers)
                 .isEmpty();
         }
         catch (DataAccessException ex) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 import io.processhub.AlarmListener;
@@ -14,6 +15,7 @@ import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.HubScheduled;
+import io.processhub.MessagePostponedException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.ScheduledRun;
 import io.processhub.State;
@@ -21,6 +23,7 @@ import io.processhub.generated.Journal.Kind;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.core.env.Environment;
 import org.springframework.transaction.annotation.Transactional;
 
 /** The application's entities, ordinary child and schedules. */
@@ -57,6 +60,9 @@ final class Children {
         CompletableFuture<Void> performLater(Work work);
 
         void refuse(Work work) throws RefusedException;
+
+        /** Postpone the first attempt, after a change that must be rolled back. */
+        void postpone(Work work, long millis, int extent);
 
         /** Send the work, of which only the first gets the name. */
         void forward(String receiver, List<Work> works, @Nullable String name);
@@ -112,6 +118,18 @@ final class Children {
         public void refuse(Work work) throws RefusedException {
             perform(work);
             throw new RefusedException();
+        }
+
+        @Override
+        public void postpone(Work work, long millis, int extent) {
+            Journal journal = this.parts.worker().journal();
+            if (journal.find(Kind.POSTPONED, work.id()).isEmpty()) {
+                this.parts.state().set(history().with(work));
+                journal.add(Kind.POSTPONED, work.id(), extent);
+                throw new MessagePostponedException(Duration.ofMillis(millis),
+                        MessagePostponedException.Extent.values()[extent]);
+            }
+            perform(work);
         }
 
         @Override
@@ -173,6 +191,12 @@ final class Children {
 
         @Override
         @Transactional
+        public void postpone(Work work, long millis, int extent) {
+            super.postpone(work, millis, extent);
+        }
+
+        @Override
+        @Transactional
         public void forward(String receiver, List<Work> works, @Nullable String name) {
             super.forward(receiver, works, name);
         }
@@ -181,6 +205,34 @@ final class Children {
         @Transactional
         public void onAlarm() {
             super.onAlarm();
+        }
+
+    }
+
+    public interface HangingApi {
+
+        void hang(Work work);
+
+    }
+
+    @HubEntity(value = "hanging", idleTimeout = "${test.idle-timeout}")
+    record Hanging(State<History> state, Worker worker, Environment environment) implements HangingApi {
+
+        static final String TIMEOUT = "processhub.messages.receivers.hanging.timeout";
+
+        @Override
+        public void hang(Work work) {
+            Runnable change = () -> this.state.set(this.state.orElse(History.NONE).with(work));
+            if (this.environment.containsProperty(TIMEOUT)
+                    && this.worker.journal().find(Kind.POSTPONED, work.id()).isEmpty()) {
+                change.run();
+                this.worker.journal().add(Kind.POSTPONED, work.id(), "hangs");
+                while (!Thread.interrupted()) {
+                    LockSupport.park();
+                }
+                throw new IllegalStateException(Work.FAILURE);
+            }
+            this.worker.perform(work, "hanging", change);
         }
 
     }

@@ -1,7 +1,6 @@
 package io.processhub.generated;
 
 import java.io.Serializable;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -35,6 +34,8 @@ final class Client {
     private final Random random;
 
     private boolean waitsLong;
+
+    private boolean avoidsPreviousRelease;
 
     private int count;
 
@@ -119,9 +120,15 @@ final class Client {
         return this.run.audit();
     }
 
+    /** Send all further requests to a member that has the current API. */
+    void avoidPreviousRelease() {
+        this.avoidsPreviousRelease = plan().has(Event.PREVIOUS_RELEASE);
+    }
+
     private String send(Request request) {
         Instant begin = Instant.now();
-        String reply = this.run.members().execute(this.run.caller(this.random), request);
+        String reply = this.run.members()
+            .execute(this.avoidsPreviousRelease ? this.run.lastingMember() : this.run.caller(this.random), request);
         this.run.assertInTime("a reply to " + this.name + ": " + reply, begin);
         if (reply.startsWith("error") && !plan().isDisruptive()) {
             assertThat(reply).as("a request of %s without a fault", this.name).contains(Work.FAILURE);

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
+import io.processhub.MessageSelector;
 import io.processhub.generated.Application.Request;
 import io.processhub.generated.Children.History;
 import io.processhub.generated.Journal.Kind;
@@ -217,6 +218,78 @@ enum Feature {
         client.request(Client.run((hub) -> works
             .forEach((work) -> hub.send(target.sibling("limited-" + works.indexOf(work)).message(work)))));
         works.forEach((work) -> client.awaitCommit(work, Instant.EPOCH));
+    }),
+
+    /** With this feature, each group has a limit of one message. */
+    GROUPED_MESSAGES((client, target) -> {
+        client.avoidPreviousRelease();
+        List<Work> works = Stream.generate(client::work).limit(3).toList();
+        List<Integer> options = works.stream().map((_) -> (int) client.random(6)).toList();
+        client.request(Client.run((hub) -> works.forEach((work) -> {
+            int option = options.get(works.indexOf(work));
+            hub.send(target.message(work)
+                .inGroup("tenant-" + option % 2)
+                .withPriority(HubMessage.Priority.values()[option % 3]));
+        })));
+        client.awaitCommitsInOrder(works, target);
+    }),
+
+    POSTPONED_MESSAGES((client, target) -> {
+        client.avoidPreviousRelease();
+        Work work = client.work();
+        long millis = client.random(1000);
+        // A postponed limit delays all other work, so that is rare.
+        int extent = (int) client.random((client.rounds() == 1) ? 3 : 2);
+        client.request((hub,
+                _) -> hub.send(HubMessage
+                    .toEntity(target.api(), target.id(), (account) -> account.postpone(work, millis, extent))
+                    .inGroup(target.id())));
+        client.awaitCommit(work, Instant.EPOCH);
+        client.awaitCommit(work,
+                client.journal()
+                    .find(Kind.POSTPONED, work.id())
+                    .getFirst()
+                    .time()
+                    .plusMillis(client.plan().isDisruptive() ? 0 : millis));
+    }),
+
+    /** A pause ends by itself, or is resumed after one of its messages was discarded. */
+    PAUSED_MESSAGES((client, target) -> {
+        client.avoidPreviousRelease();
+        boolean ignored = client.plan().has(Event.PREVIOUS_RELEASE);
+        Work work = client.work();
+        boolean resumed = client.random(2) == 0;
+        Duration duration = resumed ? Duration.ofDays(1) : Duration.ofMillis(1500 + client.random(1000));
+        Instant end = Instant.now().plus(duration);
+        client.retry((hub, _) -> hub.pauseMessages(MessageSelector.ofGroup(work.id()), duration));
+        try {
+            Thread.sleep(1000);
+            if (resumed) {
+                Work discarded = client.work();
+                client.request((hub, _) -> hub.send(target.message(discarded).inGroup(work.id())));
+                client.retry((_, member) -> member.discard(work.id()));
+                if (!ignored) {
+                    client.audit().expectCommits(discarded, 0);
+                }
+            }
+            client.request((hub, _) -> hub.send(target.message(work).inGroup(work.id())));
+            Thread.sleep(client.random(700));
+        }
+        finally {
+            if (resumed) {
+                end = Instant.now();
+                client.retry((hub, _) -> hub.resumeMessages(MessageSelector.ofGroup(work.id())));
+            }
+        }
+        client.awaitCommit(work, ignored ? Instant.EPOCH : end);
+    }),
+
+    /** The first attempt hangs until its timeout. */
+    HANGING_MESSAGES((client, target) -> {
+        Work work = new Work(client.work().id() + "hanging", Access.NO_TRANSACTION, Behavior.INSTANT, 0);
+        client.audit().add(work);
+        client.request((hub, _) -> hub.send(Children.HangingApi.class, target.id(), (hanging) -> hanging.hang(work)));
+        client.awaitCommit(work, Instant.EPOCH);
     });
 
     static final int MESSAGE_LIMIT = 2;

@@ -25,6 +25,9 @@ final class Journal {
         /** A method has begun, thrown or returned. The subject is the ID of its work. */
         BEGAN, THREW, RETURNED,
 
+        /** A receiver has postponed its message, or has begun to hang. */
+        POSTPONED,
+
         /** The test has left work for the schedule that the subject names. */
         QUEUED,
 

@@ -41,6 +41,8 @@ final class Run implements AutoCloseable {
      */
     private static final Duration BOUND = Duration.ofSeconds(20);
 
+    private static final String LIMITED_TYPES = "processhub.messages.receivers.all.types=plain,transactional";
+
     private final Plan plan;
 
     private final Random random;
@@ -111,7 +113,7 @@ final class Run implements AutoCloseable {
             properties.add("processhub.cluster.heartbeat-timeout=" + (this.plan.has(Setting.PRESET) ? "15s" : "5s"));
         }
         if (this.plan.has(Feature.LIMITED_MESSAGES)) {
-            properties.addAll(List.of("processhub.messages.receivers.all.types=plain,transactional",
+            properties.addAll(List.of(LIMITED_TYPES,
                     "processhub.messages.receivers.all.max-concurrent=" + Feature.MESSAGE_LIMIT));
         }
         return properties;
@@ -225,12 +227,21 @@ final class Run implements AutoCloseable {
 
     void join() throws IOException {
         int member = this.started++;
+        boolean previous = member == 0 && this.plan.has(Event.PREVIOUS_RELEASE);
         if (this.members instanceof Members.Jvms) {
-            jvms().useClassPath((member == 0 && this.plan.has(Event.PREVIOUS_RELEASE))
-                    ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("e946f6d5"))
-                    : TestJvm.classPath());
+            jvms().useClassPath(
+                    previous ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("e946f6d5"))
+                            : TestJvm.classPath());
         }
-        this.members.join(member, "spring.application.version=" + (this.plan.has(Setting.VERSIONS) ? member : ""));
+        List<String> properties = new ArrayList<>(
+                List.of("spring.application.version=" + (this.plan.has(Setting.VERSIONS) ? member : "")));
+        if (!previous) {
+            properties.add(Children.Hanging.TIMEOUT + "=1s");
+        }
+        if (!previous && this.plan.has(Feature.GROUPED_MESSAGES)) {
+            properties.addAll(List.of(LIMITED_TYPES, "processhub.messages.receivers.all.max-concurrent-per-group=1"));
+        }
+        this.members.join(member, properties.toArray(String[]::new));
         this.running.add(member);
     }
 

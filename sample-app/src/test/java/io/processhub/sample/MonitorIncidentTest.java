@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import javax.sql.DataSource;
 
 import io.processhub.ChildSpec;
+import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.sample.incident.IncidentApi;
+import io.processhub.sample.incident.Incidents;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +62,23 @@ class MonitorIncidentTest extends OneMemberTest {
         hub.entity(IncidentApi.class, "b").report(Instant.now().minusSeconds(3600), "an outdated report");
         assertThat(this.api.post("/monitors/b/incident/acknowledge", "application/json", "").status()).isEqualTo(404);
         assertThat(pendingMessages()).doesNotContain("incident/a\"", "incident/b\"");
+    }
+
+    @Test
+    void snoozePausesOneMonitorsEscalationButNotItsReports(@Autowired ProcessHubTemplate hub,
+            @Autowired Incidents incidents) {
+        List.of("snoozed", "awake")
+            .forEach((id) -> hub.entity(IncidentApi.class, id).report(Instant.now(), "Status 503"));
+        assertThat(this.api.post("/monitors/snoozed/incident/snooze?minutes=0", "application/json", "").status())
+            .isEqualTo(400);
+        assertThat(this.api.post("/monitors/snoozed/incident/snooze", "application/json", "").status()).isEqualTo(200);
+        assertThat(this.api.get("/actuator/processhub/uptime-monitor/messages?state=pending&group=snoozed")
+            .list("messages")).hasSize(1);
+        List.of("snoozed", "awake")
+            .forEach((id) -> hub.send(HubMessage.toEntity(IncidentApi.class, id, IncidentApi::escalate).inGroup(id)));
+        awaitHistory("awake", "escalated", "opened");
+        CompletableFuture.runAsync(() -> incidents.report("snoozed", Instant.now(), null)).join();
+        awaitHistory("snoozed", "resolved", "opened");
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 import io.processhub.ChildCallException;
+import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
@@ -36,6 +37,7 @@ class DashboardRepairTest {
         try (Chromium browser = Chromium.start();
                 Shop shop = Shop.start(List.of(Database.class, WalletEntity.class), Shop.WRITABLE,
                         "processhub.durability.store=jdbc", "processhub.messages.max-attempts=1",
+                        "processhub.messages.receivers.wallet.max-concurrent=5",
                         "management.endpoint.processhub.show-values=always")) {
             ProcessHubTemplate hub = shop.hub();
             Stream.of(HTML, "ada", "grace").forEach((id) -> hub.entity(Wallet.class, id).deposit(1, id));
@@ -66,6 +68,7 @@ class DashboardRepairTest {
             confirm(page, "Retry message " + retried);
             await().untilAsserted(() -> assertThat(wallet.balance().cents()).isEqualTo(2 * LARGE));
             actOnFilteredLetters(page, hub);
+            pauseAndDiscard(page, shop);
 
             hub.stop("@entity/wallet/ada").join();
             page.open(shop.url(Shop.PAGE + "#/child?id=@entity/wallet/ada"));
@@ -101,6 +104,25 @@ class DashboardRepairTest {
         inspect(page, "filtered-messages");
         confirm(page, "Discard all dead letters that match lost");
         page.awaitText("#toast", "Discarded 2 dead letters");
+    }
+
+    private static void pauseAndDiscard(BrowserPage page, Shop shop) throws IOException {
+        page.open(shop.url(Shop.PAGE + "#/messages"));
+        confirm(page, "Pause messages of limit wallet");
+        page.awaitText("#pauses", "operator anonymous");
+        Stream.of(HTML, HTML, "kept")
+            .forEach((group) -> shop.hub()
+                .send(HubMessage.toEntity(Wallet.class, "grace", (wallet) -> wallet.deposit(10, group))
+                    .inGroup(group)));
+        page.awaitCount("#groups tbody tr", 2);
+        page.activate(HTML);
+        page.awaitCount("#messages tbody tr", 2);
+        inspect(page, "paused-messages");
+        confirm(page, "Discard all pending messages of group " + HTML);
+        page.awaitText("#toast", "Discarded 2 messages");
+        page.activate("Resume messages of limit wallet");
+        page.awaitCount("#pauses", 0);
+        await().until(() -> shop.hub().entity(Wallet.class, "grace").balance().equals(new Balance(11, "kept")));
     }
 
     private static void findAndRepair(BrowserPage page) throws IOException {

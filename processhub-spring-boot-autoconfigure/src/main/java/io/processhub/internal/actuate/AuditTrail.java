@@ -31,10 +31,14 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
      * @param weight the weight, if any
      * @param tag the tag that selects children, if any
      * @param type the child type, if any
-     * @param search the words that select dead letters, if any
+     * @param search the words that select messages, if any
+     * @param limit the limit that selects messages, if any
+     * @param group the group that selects messages, if any
+     * @param duration the duration of a pause, if any
      */
     public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
-            @Nullable String weight, @Nullable String tag, @Nullable String type, @Nullable String search) {
+            @Nullable String weight, @Nullable String tag, @Nullable String type, @Nullable String search,
+            @Nullable String limit, @Nullable String group, @Nullable String duration) {
 
         private Map<String, @Nullable Object> data() {
             Map<String, @Nullable Object> data = new LinkedHashMap<>();
@@ -46,6 +50,9 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
             data.put("tag", this.tag);
             data.put("type", this.type);
             data.put("search", this.search);
+            data.put("limit", this.limit);
+            data.put("group", this.group);
+            data.put("duration", this.duration);
             data.values().removeIf(Objects::isNull);
             return data;
         }

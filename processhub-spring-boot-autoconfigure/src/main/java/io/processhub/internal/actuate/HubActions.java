@@ -46,8 +46,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
 
     private static final List<String> KNOWN = List.of("start", "stop", "pause", "resume", "restart", "move", "cordon",
             "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size", "trigger",
-            "retry-message", "discard-message", "retry-dead-letters", "discard-dead-letters", "replace-state",
-            "delete-entity");
+            "retry-message", "discard-message", "retry-dead-letters", "discard-dead-letters", "discard-messages",
+            "pause-messages", "resume-messages", "replace-state", "delete-entity");
 
     public Object act(String operation) {
         return switch (operation) {
@@ -124,8 +124,8 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
         }
         if (this.type != null) {
             if (this.hub.hub().isEntityType(this.type)) {
-                throw RejectedRequestException
-                    .conflict("type '" + this.type + "' is an entity type, and entities cannot be paused or resumed");
+                throw RejectedRequestException.conflict("type '" + this.type
+                        + "' is an entity type, and entities cannot be paused or resumed. Use pause-messages or resume-messages for their messages.");
             }
             return paused ? operations.pauseByType(this.type) : operations.resumeByType(this.type);
         }

@@ -85,7 +85,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
                 census.total(), census.states(), census.examples(), rows, census.types(), census.dots(),
                 MoveBatch.of(moves.list((_) -> true, RecentMoves.MAX_MOVES)), warnings, operated.entityTypes(),
                 (hub.messages().database() != null) ? MessageBacklog.of(hub.vitals().messages()) : null,
-                hub.messages().limitStatus());
+                hub.messages().limits().status());
     }
 
     private static List<Warning> warnings(LocalHub hub, @Nullable TlsStatus tls) {
@@ -95,6 +95,7 @@ public record HubSummary(String id, boolean alive, String localMember, Quorum qu
         add(warnings, "Alarms are failing or late", vitals.alarms().problem());
         add(warnings, "This member is short of memory", hub.memory().problem());
         add(warnings, "The database holds a long snapshot", hub.messages().snapshotProblem().orElse(null));
+        hub.messages().pauses().describe(MAX_BLOCKED).forEach((pause) -> add(warnings, "Messages are paused", pause));
         add(warnings, "The last request to the arbiter database failed", vitals.arbiterFailure());
         hub.sourceProblems()
             .forEach((source, problem) -> add(warnings, "Child source " + source + " has a problem", problem));

@@ -3,6 +3,7 @@ package io.processhub.internal.actuate;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,15 +14,19 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.processhub.HubMessage;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.message.GroupBacklogs;
 import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessageEncoder;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
+import org.springframework.util.StringUtils;
 
 /** Lists, retries and discards the stored messages of a hub for an operator. */
 public record MessageOperations(OperatedHub hub) {
@@ -50,7 +55,7 @@ public record MessageOperations(OperatedHub hub) {
      */
     public record Row(String id, @Nullable String slot, StoredMessage.Status state, String sender, String receiver,
             String method, StateView.Status argsStatus, @Nullable String args, boolean compensation, Instant sentAt,
-            Instant dueAt, int attempts, @Nullable String error) {
+            Instant dueAt, int attempts, @Nullable String error, @Nullable String group, HubMessage.Priority priority) {
 
         static Row of(StoredMessage message, SanitizedValues values) {
             StoredMessage.Invocation call = message.call();
@@ -58,7 +63,8 @@ public record MessageOperations(OperatedHub hub) {
             return new Row(message.id(), message.isNamed() ? message.originalSlot() : null, message.status(),
                     message.sender(), call.receiver(), call.method(), shown.status(), shown.text(),
                     message.compensation() != null, Instant.ofEpochMilli(message.sentAt()),
-                    Instant.ofEpochMilli(message.readyAt()), message.attempts(), shown.error(message.error(), values));
+                    Instant.ofEpochMilli(message.readyAt()), message.attempts(), shown.error(message.error(), values),
+                    MessageEncoder.groupOf(message), MessageEncoder.priorityOf(message));
         }
 
     }
@@ -71,8 +77,65 @@ public record MessageOperations(OperatedHub hub) {
             .orElseThrow(() -> Query.invalid("state", given, "pending, dead or compensated", ""));
         MessageStore.Page page = guarded(
                 () -> store().list(status, query.afterOrFirst().isEmpty() ? null : query.after(), query.pageSize(),
-                        matching(query.search(), values)));
+                        selected(query.type(), null, query.group()).and(matching(query.search(), values))));
         return new Page(page.messages().stream().map((message) -> Row.of(message, values)).toList(), page.next());
+    }
+
+    /**
+     * The groups with the largest and the oldest backlogs, and how many groups have one.
+     */
+    public record Groups(int count, List<GroupBacklogs.Row> largest,
+            List<GroupBacklogs.Row> oldest) implements OperationResponseBody {
+    }
+
+    public Groups groups(Query query) {
+        GroupBacklogs.Ranking ranking = guarded(() -> this.hub.hub()
+            .messages()
+            .groups()
+            .rank((type) -> query.type() == null || type.equals(query.type()), query.pageSize()));
+        return new Groups(ranking.groups(), ranking.largest(), ranking.oldest());
+    }
+
+    private Predicate<StoredMessage> selected(@Nullable String type, @Nullable String limit, @Nullable String group) {
+        MessageDelivery delivery = this.hub.hub().messages();
+        List<String> limited = (limit != null) ? delivery.limits().typesOf(limit) : null;
+        return (message) -> (type == null || type.equals(delivery.typeOf(message.receiver())))
+                && (limited == null || limited.contains(delivery.typeOf(message.receiver())))
+                && (group == null || group.equals(MessageEncoder.groupOf(message)));
+    }
+
+    /**
+     * Discard the pending messages that match all given filters, including delayed ones,
+     * without sending their compensations.
+     */
+    public Object discardPending(@Nullable String type, @Nullable String limit, @Nullable String group,
+            @Nullable String search, SanitizedValues values) {
+        Map<String, @Nullable String> filters = new LinkedHashMap<>();
+        filters.put("type", type);
+        filters.put("limit", limit);
+        filters.put("group", group);
+        filters.put("search", search);
+        filters.values().removeIf(Objects::isNull);
+        if (filters.isEmpty() || !filters.values().stream().allMatch(StringUtils::hasText)) {
+            throw Query.invalid("type, limit, group, search", filters.isEmpty() ? "not set" : "blank",
+                    "at least one filter", "");
+        }
+        MessageDelivery delivery = this.hub.hub().messages();
+        long begin = delivery.now();
+        Predicate<StoredMessage> filter = selected(type, limit, group).and((message) -> message.sentAt() <= begin)
+            .and(matching(search, values));
+        this.hub.hub().logRequest("discard the pending messages that match " + filters);
+        return guarded(() -> {
+            long count = 0;
+            String after = null;
+            do {
+                MessageStore.Page page = store().list(StoredMessage.Status.PENDING, after, BATCH, filter);
+                count += page.messages().isEmpty() ? 0 : store().discardAll(page.messages(), delivery.now());
+                after = page.next();
+            }
+            while (after != null && count < MAX_PER_REQUEST);
+            return Map.of("count", count, "more", after != null);
+        });
     }
 
     /** Give a dead letter a new series of attempts. */
@@ -194,7 +257,7 @@ public record MessageOperations(OperatedHub hub) {
         return this.hub.hub().messages().requireDatabase().messages();
     }
 
-    private static <T> T guarded(Supplier<T> work) {
+    static <T> T guarded(Supplier<T> work) {
         try {
             return work.get();
         }

@@ -30,10 +30,12 @@ import org.jspecify.annotations.Nullable;
  * @param type the child type to filter by
  * @param search a part of the child IDs to filter by, in any case
  * @param prefix the beginning of the entity IDs to list
+ * @param group the group of messages to filter by
  */
 public record Query(@Nullable String tag, @Nullable String member, @Nullable String state, @Nullable String limit,
         @Nullable String after, @Nullable String id, @Nullable String join, @Nullable String leave,
-        @Nullable String weight, @Nullable String type, @Nullable String search, @Nullable String prefix) {
+        @Nullable String weight, @Nullable String type, @Nullable String search, @Nullable String prefix,
+        @Nullable String group) {
 
     /** The state filter that matches children that no member has claimed. */
     static final String PENDING = "PENDING";

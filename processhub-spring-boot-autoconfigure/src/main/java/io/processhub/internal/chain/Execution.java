@@ -1,5 +1,6 @@
 package io.processhub.internal.chain;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
@@ -26,6 +27,8 @@ public class Execution implements AutoCloseable {
     private boolean skipped;
 
     private @Nullable BackgroundScope background;
+
+    private ExecutionMonitor.@Nullable Deadline deadline;
 
     /**
      * Create an execution that has not begun.
@@ -101,6 +104,21 @@ public class Execution implements AutoCloseable {
     /** Begin the watch of {@link Step#HANG_DETECTION}. */
     protected ExecutionMonitor.Watch watch() {
         return owner().monitor().watch(owner().key(), this.operation);
+    }
+
+    /** Return the timeout for {@link Step#TIMEOUT}, if there is one. */
+    protected @Nullable Duration timeout() {
+        return null;
+    }
+
+    final ExecutionMonitor.Deadline interruptAfter(Duration timeout) {
+        this.deadline = owner().monitor().interruptAfter(timeout);
+        return this.deadline;
+    }
+
+    /** Return whether {@link Step#TIMEOUT} has interrupted the code. */
+    protected final boolean hasTimedOut() {
+        return this.deadline != null && this.deadline.isExceeded();
     }
 
     final BackgroundScope openBackground() {

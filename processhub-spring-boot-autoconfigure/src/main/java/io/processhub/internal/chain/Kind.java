@@ -19,7 +19,7 @@ public enum Kind {
     CALL(inMailbox(Step.COMMIT)),
 
     /** One attempt to execute a stored message. */
-    MESSAGE(inMailbox(Step.COMMIT, Step.CONNECTION_BUDGET)),
+    MESSAGE(inMailbox(Step.COMMIT, Step.TIMEOUT, Step.CONNECTION_BUDGET)),
 
     ALARM(inMailbox(Step.COMMIT, Step.CONNECTION_BUDGET)),
 

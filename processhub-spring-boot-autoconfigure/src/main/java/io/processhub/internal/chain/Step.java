@@ -1,5 +1,6 @@
 package io.processhub.internal.chain;
 
+import java.time.Duration;
 import java.util.function.Consumer;
 
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
@@ -65,6 +66,14 @@ public enum Step {
      * three cases.
      */
     COMMIT((execution) -> execution.queued().beginUnit()),
+
+    /** Interrupts code that exceeds its configured timeout. The commit step is exempt. */
+    TIMEOUT((execution) -> {
+        Duration timeout = execution.timeout();
+        if (timeout != null) {
+            execution.onExit(execution.interruptAfter(timeout)::close);
+        }
+    }),
 
     /**
      * Limits code that no caller waits for to a share of the application's connections.

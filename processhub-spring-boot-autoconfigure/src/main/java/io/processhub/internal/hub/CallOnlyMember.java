@@ -9,7 +9,6 @@ import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
-import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.time.Polling;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Takes the place of {@link Control} on a member that only calls. It has no coordinator,
  * and keeps a {@link WorkerView} up to date instead. Thread-safe.
  */
-record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, EntityDirectory directory,
+record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hosting hosting,
         Calling calling) implements Participation {
 
     @Override
@@ -38,7 +37,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Ent
 
     private void receive(Message message) {
         switch (message) {
-            case EntityMessage entities -> this.directory.receive(entities);
+            case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
             case CallMessage call -> this.calling.calls().receive(call);
             case Message.Watching watching -> this.calling.notifications().receive(watching);
             case Message.RegistryBuckets buckets -> this.workers.receive(buckets);
@@ -46,6 +45,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Ent
                 if (!this.workers.members().contains(status.member())) {
                     this.calling.notifications().renewSoon();
                 }
+                this.hosting.delivery().limits().introduced(status.member().id(), status.limits());
                 this.workers.receive(status);
             }
             case VotingMessage.RemovalRequest request -> {

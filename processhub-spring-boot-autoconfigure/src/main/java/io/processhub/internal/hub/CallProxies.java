@@ -15,15 +15,24 @@ import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.HubMessage;
 import io.processhub.MemberId;
+import io.processhub.MessagePause;
+import io.processhub.MessageSelector;
+import io.processhub.ProcessHubOperations;
 import io.processhub.StateWatch;
 import io.processhub.StoredEntities;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.mailbox.HubCommand;
+import io.processhub.internal.message.MessagePauses;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.TypedEntities;
+import io.processhub.internal.runtime.EventLoops;
+import io.processhub.internal.runtime.Requester;
+import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.ResolvableType;
@@ -36,6 +45,8 @@ import org.springframework.util.function.SingletonSupplier;
  * again.
  */
 record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
+
+    private static final Logger log = EscapingLogger.of(CallProxies.class);
 
     private static final ChildClient.Signature DELETE = HubCommand.DELETE.signature(void.class);
 
@@ -141,6 +152,42 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
             .hosting()
             .sender()
             .cancel((api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id), name);
+    }
+
+    @Override
+    public MessagePause pauseMessages(MessageSelector messages, @Nullable Duration duration) {
+        EventLoops.warnIfBlocked(ProcessHubOperations.class, "pauseMessages");
+        String type = messages.type();
+        if (type != null && !this.types.names().contains(type) && !isKnownElsewhere(type)) {
+            throw new IllegalArgumentException("type: " + type + " (expected: a child type that some member has)"
+                    + Suggestion.didYouMean(type, this.types.names()));
+        }
+        String by = Requester.current()
+            .map(Requester::name)
+            .orElseGet(() -> "the application on " + this.hub.localMember().name());
+        MessagePause pause = this.hub.messages().pauses().pause(messages, duration, by);
+        this.hub
+            .logRequest("pause the messages of " + messages + ((duration != null) ? " until " + pause.until() : ""));
+        if (this.hub.messages().limits().hasEarlierVersion()) {
+            log.warn("The messages of {} are paused. {}", messages, MessagePauses.IGNORED);
+        }
+        return pause;
+    }
+
+    @Override
+    public boolean resumeMessages(MessageSelector messages) {
+        EventLoops.warnIfBlocked(ProcessHubOperations.class, "resumeMessages");
+        boolean resumed = this.hub.messages().pauses().resume(messages);
+        if (resumed) {
+            this.hub.logRequest("resume the messages of " + messages);
+        }
+        return resumed;
+    }
+
+    @Override
+    public List<MessagePause> messagePauses() {
+        EventLoops.warnIfBlocked(ProcessHubOperations.class, "messagePauses");
+        return this.hub.messages().pauses().read().list();
     }
 
     /**

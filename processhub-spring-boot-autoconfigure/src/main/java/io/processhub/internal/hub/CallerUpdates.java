@@ -13,12 +13,14 @@ import java.util.stream.Stream;
 import io.processhub.ChildRecord;
 import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,8 @@ final class CallerUpdates {
 
     private final Cluster cluster;
 
+    private final LimitMessage.Limits limits;
+
     private final Supplier<Map<String, List<String>>> entityTypes;
 
     private final Supplier<Map<String, List<String>>> childTypes;
@@ -59,7 +63,8 @@ final class CallerUpdates {
 
     private final Job job = Job.onDemand(Job.TICK, "inform the members that only call", this::announce);
 
-    CallerUpdates(MemberContext member, Cluster cluster, ChildTypes types) {
+    CallerUpdates(MemberContext member, Cluster cluster, ChildTypes types, MessageSettings messages) {
+        this.limits = new LimitMessage.Limits(messages.limits());
         this.member = member;
         this.view = member.view().records();
         this.cluster = cluster;
@@ -99,7 +104,7 @@ final class CallerUpdates {
     private Message.WorkerStatus status() {
         return new Message.WorkerStatus(this.member.localMember(),
                 this.member.isReady() && this.member.view().isLoaded(), this.entityTypes.get(), this.childTypes.get(),
-                this.member.view().isRejectingCalls());
+                this.member.view().isRejectingCalls(), this.limits);
     }
 
     /**

@@ -50,24 +50,29 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
      * member.
      */
     boolean isResponsibleFor(ChildKey key) {
+        return this.self.equals(responsibleFor(key));
+    }
+
+    @Nullable MemberId responsibleFor(ChildKey key) {
         ChildRecord row = recordOf(key);
         Claim active = (row == null || row.isRemoved()) ? null : row.active().orElse(null);
         if (active != null) {
-            return active.member().equals(this.self);
+            return active.member();
         }
         // Other strategies may select a different owner on each member.
         boolean entity = EntityKeys.isEntity(key);
         List<Member> owners = (entity && this.hub.settings().usesRanges()) ? owners(key) : List.of();
-        return owners.isEmpty() ? isOldestFor(key) : owners.getFirst().id().equals(this.self);
+        return owners.isEmpty() ? oldestFor(key) : owners.getFirst().id();
     }
 
-    private boolean isOldestFor(ChildKey key) {
+    private @Nullable MemberId oldestFor(ChildKey key) {
         List<Member> staying = this.hub.members().stream().filter((member) -> !member.isLeaving()).toList();
         return Stream
             .concat(staying.stream().filter((member) -> EntityKeys.isEntity(key) && member.knows(EntityKeys.type(key))),
                     staying.stream())
-            .limit(1)
-            .anyMatch((member) -> member.id().equals(this.self));
+            .map(Member::id)
+            .findFirst()
+            .orElse(null);
     }
 
     /**
@@ -76,7 +81,7 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
      * an activation on another member.
      */
     boolean pollsFor(ChildKey key) {
-        return isResponsibleFor(key) || !this.hub.settings().usesRanges() && isOldestFor(key);
+        return isResponsibleFor(key) || !this.hub.settings().usesRanges() && this.self.equals(oldestFor(key));
     }
 
     /** Return the type of a child, or an empty text if it is unknown. */

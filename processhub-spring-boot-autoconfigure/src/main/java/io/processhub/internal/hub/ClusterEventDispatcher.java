@@ -6,6 +6,7 @@ import java.util.function.Consumer;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 
@@ -35,6 +36,7 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
         switch (message) {
             case Message.Hello hello -> {
                 this.control.checkVersion(hello);
+                this.hosting.delivery().limits().introduced(hello.member().id(), hello.profile().limits());
                 this.states.introduced(hello.member().node());
                 this.calling.notifications().renewSoon();
                 this.view.post(new CoordinatorInput.Received(hello));
@@ -43,6 +45,7 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
             case Message.PollWorker poll -> this.callers.receive(poll);
             case Message.Stalls report -> this.control.stalls().receive(report);
             case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);
+            case LimitMessage limited -> this.hosting.delivery().receive(limited);
             case CallMessage call -> this.calling.calls().receive(call);
             case Message.Operate command -> this.control.operatorCommands().receive(command);
             case Message.PollSource _, Message.SourcePolled _ -> this.refreshes.receive(message);

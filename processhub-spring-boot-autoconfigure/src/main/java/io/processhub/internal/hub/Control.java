@@ -73,7 +73,7 @@ final class Control implements Participation {
         this.operatorCommands = new OperatorCommandRouter(setup.hubId(), member.id(), coordination::members,
                 member.gate(), setup.cluster(), this::operate, member.executor());
         this.stalls = new StallReports(member.id(), coordination.coordinator(), hosting.threads(), setup.cluster());
-        this.callers = new CallerUpdates(member, setup.cluster(), setup.types());
+        this.callers = new CallerUpdates(member, setup.cluster(), setup.types(), setup.states().messages());
         this.work = work;
     }
 

@@ -9,6 +9,7 @@ import io.processhub.Quorum;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
+import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.registry.RegistryView;
 
 /** A worker's coordinator, as seen from outside its event loop. */
@@ -19,6 +20,7 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
         RegistryView records = new RegistryView();
         HubCoordinator coordinator = new HubCoordinator(setup.settings(), self, records, setup.listener()::wants,
                 firstNumber);
+        coordinator.effectiveSettings().announce(new LimitMessage.Limits(setup.states().messages().limits()));
         GuardedStrategies strategies = new GuardedStrategies(coordinator.effectiveSettings());
         return new Coordination(coordinator, new HubLoop(setup.hubId(), coordinator, clock),
                 new Ownership(strategies, strategies, records, coordinator::load),

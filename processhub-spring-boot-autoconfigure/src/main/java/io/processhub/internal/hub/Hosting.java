@@ -16,8 +16,8 @@ import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.MemberWork;
+import io.processhub.internal.message.Members;
 import io.processhub.internal.message.MessageDelivery;
-import io.processhub.internal.message.MessageLimits;
 import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.message.Receivers;
 import io.processhub.internal.monitor.ExecutionMonitor;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a member that runs children: their threads, states and ranges, and the
- * calls and messages that arrive for them. On a member that only calls, it stays empty ,
+ * calls and messages that arrive for them. On a member that only calls, it stays empty,
  * but passes lookups and messages on to the workers. Thread-safe.
  */
 final class Hosting implements IncomingCalls.Mailboxes {
@@ -74,8 +74,9 @@ final class Hosting implements IncomingCalls.Mailboxes {
         this.delivery = new MessageDelivery(setup.states(), setup.types().json(),
                 new Receivers(locator::isResponsibleFor, locator::typeOf, locator::hasUndefinedType,
                         this::activeMailbox, (key) -> activateForCaller(key, true), this.calls),
-                member.background(), new MessageLimits.Members(member.id(), member.view()::members,
-                        setup.cluster().texts(), this.runningWork::isLeaving, setup.execution().connections()));
+                member.background(),
+                new Members(member.id(), member.view()::members, locator::responsibleFor, setup.cluster(),
+                        member::isReady, this.runningWork::isLeaving, setup.execution().connections()));
         this.sender = new MessageSender(setup.hubId(), this.delivery, setup.states(), setup.types().json(),
                 setup.observer());
         this.threads = new ChildThreads(createHost(monitor), member.scheduler(), locator::isClaimed);
@@ -155,7 +156,7 @@ final class Hosting implements IncomingCalls.Mailboxes {
      * Release the resources of the children, which have been handed over or interrupted.
      */
     void stop() {
-        this.delivery.limits().close();
+        this.delivery.close();
         this.threads.close();
     }
 

@@ -62,8 +62,7 @@ final class HubRun {
         this.work = new PeriodicWork(setup, this.member, this.hosting, this.calling);
         this.participation = (view instanceof Coordination coordination)
                 ? new Control(setup, this.member, coordination, this.hosting, this.calling, this.work, refreshes)
-                : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view,
-                        this.hosting.entityRequests().directory(), this.calling);
+                : new CallOnlyMember(setup.cluster(), gate(), (WorkerView) view, this.hosting, this.calling);
     }
 
     /** See {@link Participation#start}. */

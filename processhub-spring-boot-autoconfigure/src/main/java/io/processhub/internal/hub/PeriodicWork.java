@@ -154,6 +154,7 @@ final class PeriodicWork {
         }
         if (this.setup.states().store().database() != null) {
             poll("poll the stored messages", this.messages);
+            start(this.hosting.delivery().job());
         }
         poll("search for stored types that no member defines", this.undefinedTypes);
         poll("resume the entities of stopped ranges", resumer());

@@ -46,6 +46,13 @@ public final class LogThrottle {
         return text != null;
     }
 
+    public void info(Object subject, String format, @Nullable Object... arguments) {
+        String text = admit(subject, format);
+        if (text != null) {
+            this.log.info(text, arguments);
+        }
+    }
+
     public void error(Object subject, String format, @Nullable Object... arguments) {
         String text = admit(subject, format);
         if (text != null) {

@@ -1,10 +1,15 @@
 package io.processhub.internal.mailbox;
 
 import java.lang.reflect.Type;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildCallException.Reason;
+import io.processhub.MessagePostponedException;
 import io.processhub.internal.chain.CodeOwner;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.type.ChildMethods;
@@ -125,15 +130,26 @@ final class CallExecution extends MailboxExecution {
         return stage;
     }
 
-    private void fail(CallOutcome outcome, Throwable thrown) {
+    @Override
+    protected @Nullable Duration timeout() {
+        return (this.call instanceof MessageAttempt attempt) ? attempt.timeout() : null;
+    }
+
+    private void fail(CallOutcome outcome, Throwable failure) {
         unit().resultCompleted();
+        if (this.call instanceof MessageAttempt attempt && postpone(attempt, outcome, failure)) {
+            return;
+        }
+        // The method may have converted the interrupt into a business exception.
+        Throwable thrown = !hasTimedOut() ? failure
+                : new MessageTimeoutException(Objects.requireNonNull(timeout()), failure);
         CallResult result = resultOf(outcome, thrown);
         if (this.call instanceof MessageAttempt attempt) {
             if (this.callee.mailbox().isClosed() && this.callee.owner().work().isMoving()) {
                 // The interrupt of a move can surface as any exception.
                 attempt.end(MessageAttempt.Verdict.INTERRUPTED, "");
             }
-            if ((thrown instanceof InterruptedException || unit().isWriteFailure(thrown))
+            if ((thrown instanceof InterruptedException || hasTimedOut() || unit().isWriteFailure(thrown))
                     && !unit().wasDeniedShare(thrown)) {
                 // Count the attempt, because a message that always hangs must not stay
                 // first in its inbox.
@@ -141,6 +157,23 @@ final class CallExecution extends MailboxExecution {
             }
         }
         this.call.reply(result);
+    }
+
+    /** End the attempt if the method has postponed it, and return whether it has. */
+    private static boolean postpone(MessageAttempt attempt, CallOutcome outcome, Throwable failure) {
+        Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
+            if (cause instanceof MessagePostponedException postponed) {
+                String text = String.valueOf(postponed.getMessage());
+                // This ends the attempt first if the method has committed a part of its
+                // work.
+                outcome.failed(CallResult.Failed.of(Reason.CHILD_THREW, text));
+                attempt.outcome()
+                    .complete(new MessageAttempt.Outcome(MessageAttempt.Verdict.POSTPONED, text, postponed));
+                return true;
+            }
+        }
+        return false;
     }
 
     private CallResult resultOf(CallOutcome outcome, Throwable thrown) {

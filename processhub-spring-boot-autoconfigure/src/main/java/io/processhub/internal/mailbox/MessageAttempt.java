@@ -1,16 +1,19 @@
 package io.processhub.internal.mailbox;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.ChildKey;
+import io.processhub.MessagePostponedException;
 import io.processhub.internal.chain.Kind;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.transaction.MessageOutbox;
 import io.processhub.internal.type.DeclaredExceptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt to execute a stored message.
@@ -18,9 +21,11 @@ import io.processhub.internal.type.DeclaredExceptions;
  * @param message the row that the attempt consumes
  * @param pending prepares that row directly before the method begins, and returns
  * {@code false} if the message must not be executed
+ * @param timeout when the method is interrupted, or {@code null} for never
  */
 public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,
-        MessageOutbox outbox, BooleanSupplier pending, CompletableFuture<Outcome> outcome) implements Invocation {
+        MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout,
+        CompletableFuture<Outcome> outcome) implements Invocation {
 
     /**
      * The context entry of a compensation that describes why the original message failed.
@@ -41,6 +46,9 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
         /** This version of the child cannot execute the message. */
         UNSUPPORTED,
 
+        /** The method has postponed the message, which does not count as an attempt. */
+        POSTPONED,
+
         /** The method failed, and may be retried. */
         FAILED,
 
@@ -60,15 +68,20 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
 
     }
 
-    /** A verdict and its cause. */
-    public record Outcome(Verdict verdict, String cause) {
+    /** A verdict and its cause, and the exception for {@link Verdict#POSTPONED}. */
+    public record Outcome(Verdict verdict, String cause, @Nullable MessagePostponedException postponement) {
+
+        public Outcome(Verdict verdict, String cause) {
+            this(verdict, cause, null);
+        }
+
     }
 
     public static MessageAttempt of(StoredMessage message, ValueJson json, Map<String, String> context,
-            MessageOutbox outbox, BooleanSupplier pending) {
+            MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout) {
         context.put(DeclaredExceptions.CONTEXT_ENTRY, "");
         return new MessageAttempt(message, new IncomingArguments.Serialized(message.call().args(), json, true), context,
-                outbox, pending, new CompletableFuture<>());
+                outbox, pending, timeout, new CompletableFuture<>());
     }
 
     @Override

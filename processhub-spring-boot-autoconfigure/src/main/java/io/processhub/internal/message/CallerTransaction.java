@@ -1,11 +1,10 @@
 package io.processhub.internal.message;
 
 import java.sql.SQLException;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
-import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StoredMessage;
@@ -26,10 +25,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class CallerTransaction implements TransactionSynchronization {
 
-    /** The number of receivers to notify after the commit. Polling finds any others. */
+    /**
+     * The number of receivers and lanes to announce after the commit. Polling finds any
+     * others.
+     */
     private static final int MAX_NOTIFIED = 1000;
 
-    private final Set<ChildKey> receivers = new LinkedHashSet<>();
+    private final Map<Object, MessageDelivery.Notice> notices = new LinkedHashMap<>();
 
     private final MessageDelivery delivery;
 
@@ -57,8 +59,9 @@ final class CallerTransaction implements TransactionSynchronization {
         transaction.shared.add(change);
         transaction.late = true;
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
-                && transaction.receivers.size() < MAX_NOTIFIED) {
-            transaction.receivers.add(message.receiver());
+                && transaction.notices.size() < MAX_NOTIFIED) {
+            MessageDelivery.Notice notice = delivery.noticeOf(message);
+            transaction.notices.putIfAbsent(notice.subject(), notice);
         }
     }
 
@@ -133,7 +136,7 @@ final class CallerTransaction implements TransactionSynchronization {
             if (this.late || joinedEnded) {
                 this.shared.commitLateChanges();
             }
-            this.receivers.forEach(this.delivery::deliver);
+            this.notices.values().forEach(this.delivery::announce);
         }
         else {
             // Closes a connection to a former primary.

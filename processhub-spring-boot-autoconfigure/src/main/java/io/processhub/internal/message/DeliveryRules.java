@@ -1,11 +1,14 @@
 package io.processhub.internal.message;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
+import io.processhub.MessagePostponedException;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StoredMessage;
 
@@ -15,7 +18,14 @@ import io.processhub.internal.store.StoredMessage;
  */
 public final class DeliveryRules {
 
+    /** A receiver that postpones by no time must not occupy a processor. */
+    private static final Duration MIN_POSTPONEMENT = Duration.ofMillis(100);
+
     private DeliveryRules() {
+    }
+
+    public static Duration delayOf(MessagePostponedException postponed) {
+        return Collections.max(List.of(postponed.delay(), MIN_POSTPONEMENT));
     }
 
     /**

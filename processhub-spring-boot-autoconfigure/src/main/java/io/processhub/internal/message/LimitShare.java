@@ -12,7 +12,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-import io.processhub.internal.state.ReceiverSettings;
+import io.processhub.internal.protocol.Allowance;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +43,12 @@ final class LimitShare {
 
     private final String self;
 
-    private final int maxConcurrent;
+    private int maxConcurrent;
 
     /** How many messages may start within the window, or 0 for any number. */
-    private final int maxRecent;
+    private int maxRecent;
 
-    private final long window;
+    private long window;
 
     private final List<Permit> permits = new ArrayList<>();
 
@@ -91,8 +91,12 @@ final class LimitShare {
 
     }
 
-    LimitShare(String self, ReceiverSettings limit) {
+    LimitShare(String self, Allowance allowance) {
         this.self = self;
+        setAllowance(allowance);
+    }
+
+    void setAllowance(Allowance limit) {
         this.maxConcurrent = limit.maxConcurrent();
         this.maxRecent = (limit.maxPerSecond() > 0) ? Math.max(1, (int) limit.maxPerSecond()) : 0;
         this.window = (this.maxRecent > 0) ? (long) (this.maxRecent * 1e9 / limit.maxPerSecond()) : 0;
@@ -158,9 +162,30 @@ final class LimitShare {
         if (this.maxRecent == 0 || permit.startedAt == null) {
             return this.maxRecent > 0 && permit.endedAt == null;
         }
-        long duration = Objects.requireNonNullElse(permit.endedAt, now) - permit.startedAt;
+        return untilReturn(permit, permit.startedAt, now) > 0;
+    }
+
+    private long untilReturn(Permit permit, long startedAt, long now) {
+        long duration = Objects.requireNonNullElse(permit.endedAt, now) - startedAt;
         long lateness = Math.min(duration, this.window / 10 + Math.clamp(duration - permit.usual, 0, MAX_LATENESS));
-        return now - permit.startedAt < lateness + this.window;
+        return lateness + this.window - (now - startedAt);
+    }
+
+    /** Return how long it is at least until a start no longer counts against the rate. */
+    long untilNextReturn(long now) {
+        long soonest = Long.MAX_VALUE;
+        for (Permit permit : this.permits) {
+            if (this.maxRecent > 0 && permit.startedAt != null) {
+                long left = untilReturn(permit, permit.startedAt, now);
+                soonest = (left > 0 || permit.endedAt != null) ? Math.min(soonest, left) : soonest;
+            }
+        }
+        return soonest;
+    }
+
+    /** Return whether the table lists a member that has left, and is removed later. */
+    boolean awaitsRemoval() {
+        return !this.absentSince.isEmpty();
     }
 
     /** Record a permit of a proposal that has been written. */

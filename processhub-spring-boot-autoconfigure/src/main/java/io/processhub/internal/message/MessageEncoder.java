@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -19,6 +20,7 @@ import io.processhub.HubMessage;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Invocation;
 import io.processhub.internal.type.ChildMethods;
@@ -42,6 +44,14 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
     private static final Type CONTEXT = ResolvableType.forClassWithGenerics(Map.class, String.class, String.class)
         .getType();
 
+    /**
+     * The entries of the stored context that have the options, which earlier versions
+     * ignore.
+     */
+    private static final String GROUP = "message-group";
+
+    private static final String PRIORITY = "message-priority";
+
     private record Recorded(Method method, @Nullable Object[] args) {
     }
 
@@ -57,11 +67,16 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         String name = message.name();
         String id = UUID.randomUUID().toString();
         long dueAt = due.isAfter(now) ? due.toEpochMilli() : 0;
+        Map<String, String> entries = new HashMap<>(context.apply(call));
+        Optional.ofNullable(message.group()).ifPresent((group) -> entries.put(GROUP, group));
+        if (message.priority() != HubMessage.Priority.NORMAL) {
+            entries.put(PRIORITY, message.priority().name());
+        }
         return new StoredMessage((name != null) ? this.slots.apply(ChildKey.of(call.receiver()), name) : id, id, sender,
                 call,
                 (compensation != null) ? ValueJson.PLAIN.write(record(compensation.target()), Invocation.class) : null,
-                ValueJson.PLAIN.write(context.apply(call), CONTEXT), now.toEpochMilli(), dueAt,
-                StoredMessage.Status.PENDING, 0, null);
+                ValueJson.PLAIN.write(entries, CONTEXT), now.toEpochMilli(), dueAt, StoredMessage.Status.PENDING, 0,
+                null);
     }
 
     private <T> Invocation record(HubMessage.Target<T> target) {
@@ -115,6 +130,26 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         Map<String, String> context = new HashMap<>();
         ValueJson.PLAIN.tree(message.context()).forEachEntry((name, value) -> context.put(name, value.asString()));
         return context;
+    }
+
+    public static @Nullable String groupOf(StoredMessage message) {
+        return option(message, GROUP);
+    }
+
+    /** Return the hash of a message's group, which is empty if it has none. */
+    public static String groupKeyOf(StoredMessage message) {
+        // An earlier version stores no lane when it sends a compensation or retries a
+        // dead letter.
+        return message.lane().equals(Lane.NONE) ? Lane.groupKey(groupOf(message)) : message.lane().groupKey();
+    }
+
+    public static HubMessage.Priority priorityOf(StoredMessage message) {
+        String name = option(message, PRIORITY);
+        return (name != null) ? HubMessage.Priority.valueOf(name) : HubMessage.Priority.NORMAL;
+    }
+
+    private static @Nullable String option(StoredMessage message, String name) {
+        return message.context().contains(name) ? contextOf(message).get(name) : null;
     }
 
     /**

@@ -1,56 +1,72 @@
 package io.processhub.internal.message;
 
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
-import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.ConnectionPressure;
-import io.processhub.internal.runtime.SharedTexts;
+import io.processhub.internal.protocol.LimitMessage;
+import io.processhub.internal.protocol.LimitMessage.Hint;
+import io.processhub.internal.protocol.LimitMessage.Limit;
+import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.state.MessageSettings;
-import io.processhub.internal.state.ReceiverSettings;
 import io.processhub.internal.store.MessageStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** The configured limits of messages, and the backlog behind each. Thread-safe. */
+/**
+ * Knows the limits of the cluster, reports limited messages to their dispatcher, and runs
+ * the dispatchers if that is this member's task. Thread-safe; never blocks.
+ */
 public final class MessageLimits {
 
     private static final Logger log = EscapingLogger.of(MessageLimits.class);
 
-    private final List<ReceiverSettings> limits;
+    /** Polling finds the messages of any further hints. */
+    private static final int MAX_HINTS = 5000;
 
-    private final Function<ChildKey, String> types;
+    private static final int MAX_ANNOUNCED = 1000;
 
-    private final Map<String, LimitQueue> queues = new HashMap<>();
+    private final List<Limit> own;
 
-    private volatile Census census = new Census();
+    private final Members members;
+
+    private final Supplier<Inboxes> inboxes;
+
+    private final Census census = new Census();
 
     /**
-     * The members that share the limits.
-     *
-     * @param leaving whether this member begins no more background work
-     * @param connections this member's connections, without which a permit is wasted
+     * The limits of each member that has been seen, from the least recent to the most.
      */
-    public record Members(MemberId self, Supplier<List<Member>> all, SharedTexts texts, BooleanSupplier leaving,
-            ConnectionPressure connections) {
+    private final SequencedMap<MemberId, List<Limit>> announced = new LinkedHashMap<>();
 
-        Set<String> present() {
-            return this.all.get().stream().map((member) -> member.id().value()).collect(Collectors.toSet());
-        }
+    private final Map<String, LimitDispatcher> dispatchers = new ConcurrentHashMap<>();
 
+    /** The unsent hints, each under a copy without its time. */
+    private final Map<Hint, Hint> hints = new LinkedHashMap<>();
+
+    private final CoalescingTasks<Boolean> hinting = new CoalescingTasks<>("processhub-hints", (_) -> sendHints(),
+            (_, failure) -> log.debug("Failed to report limited messages; polling finds them.", failure));
+
+    private volatile View view;
+
+    private boolean closed;
+
+    /** The limits, and the members from which they were derived. */
+    private record View(@Nullable List<Member> members, ClusterLimits limits) {
     }
 
     /**
@@ -60,17 +76,16 @@ public final class MessageLimits {
      * @param oldestSeconds how long the oldest of them has waited
      */
     public record Status(String name, List<String> types, @Nullable Integer maxConcurrent,
-            @Nullable Double maxPerSecond, long due, long oldestSeconds) {
+            @Nullable Double maxPerSecond, @Nullable Integer maxConcurrentPerGroup,
+            @Nullable Double maxPerSecondPerGroup, long due, long oldestSeconds) {
     }
 
-    MessageLimits(MessageSettings settings, Function<ChildKey, String> types, Members members,
-            BiPredicate<ChildKey, Turn> turn) {
-        this.limits = settings.receivers().stream().filter(ReceiverSettings::isLimited).toList();
-        this.types = types;
-        for (ReceiverSettings limit : this.limits) {
-            LimitQueue queue = new LimitQueue(limit, members, turn);
-            limit.types().forEach((type) -> this.queues.put(type, queue));
-        }
+    MessageLimits(MessageSettings settings, Members members, Supplier<Inboxes> inboxes) {
+        this.own = settings.limits();
+        this.members = members;
+        this.inboxes = inboxes;
+        this.view = new View(null, ClusterLimits.of(List.of(), Map.of(), this.own));
+        this.announced.put(members.self(), this.own);
     }
 
     /** Members may have different types, so an unknown one does not prevent the start. */
@@ -84,54 +99,164 @@ public final class MessageLimits {
                         receiver.name(), type, Suggestion.didYouMean(type, known))));
     }
 
-    /** Return the queue of a receiver, or {@code null} if it has no limit. */
-    @Nullable LimitQueue queueOf(ChildKey receiver) {
-        return this.queues.isEmpty() ? null : this.queues.get(this.types.apply(receiver));
-    }
-
-    boolean isWaiting(ChildKey receiver) {
-        LimitQueue queue = queueOf(receiver);
-        return queue != null && queue.isWaiting(receiver);
-    }
-
-    /** Return the limits with their backlogs, as of the last complete poll. */
-    public List<Status> status(long now) {
-        Census known = this.census;
-        return this.limits.stream().map((limit) -> {
-            LongSummaryStatistics times = new LongSummaryStatistics();
-            limit.types().stream().distinct().map(known.readyAt::get).filter(Objects::nonNull).forEach(times::combine);
-            return new Status(limit.name(), limit.types(), (limit.maxConcurrent() > 0) ? limit.maxConcurrent() : null,
-                    (limit.maxPerSecond() > 0) ? limit.maxPerSecond() : null, times.getCount(),
-                    Math.max(0, now - Math.min(now, times.getMin())) / 1000);
-        }).toList();
-    }
-
-    Census beginCensus() {
-        return new Census();
-    }
-
-    public void close() {
-        this.queues.values().forEach(LimitQueue::close);
-    }
-
-    /** Counts the limited messages in one pass over all due ones. Used by one thread. */
-    final class Census {
-
-        private final Map<String, LongSummaryStatistics> readyAt = new HashMap<>();
-
-        void add(List<MessageStore.Due> page) {
-            for (MessageStore.Due message : MessageLimits.this.limits.isEmpty() ? List.<MessageStore.Due>of() : page) {
-                this.readyAt
-                    .computeIfAbsent(MessageLimits.this.types.apply(message.receiver()),
-                            (_) -> new LongSummaryStatistics())
-                    .accept(message.readyAt());
+    /** Record a member's limits, which are {@code null} if it has an earlier version. */
+    public synchronized void introduced(MemberId member, LimitMessage.@Nullable Limits limits) {
+        if (limits != null && !limits.limits().equals(this.announced.putLast(member, limits.limits()))) {
+            this.view = new View(null, this.view.limits());
+            this.announced.putLast(this.members.self(), this.own);
+            if (this.announced.size() > MAX_ANNOUNCED) {
+                this.announced.pollFirstEntry();
             }
         }
+    }
 
-        void publish() {
-            MessageLimits.this.census = this;
+    ClusterLimits current() {
+        View known = this.view;
+        return this.members.all().get().equals(known.members()) ? known.limits() : derive();
+    }
+
+    private synchronized ClusterLimits derive() {
+        List<Member> all = this.members.all().get();
+        ClusterLimits limits = ClusterLimits.of(all, this.announced, this.own);
+        if (!limits.equals(this.view.limits())) {
+            closeDispatchers();
         }
+        this.view = new View(all, limits);
+        return limits;
+    }
 
+    private void closeDispatchers() {
+        this.dispatchers.values().forEach(LimitDispatcher::close);
+        this.dispatchers.clear();
+    }
+
+    /** Return the limit of a type, or {@code null} if it has none. */
+    public @Nullable Limit of(String type) {
+        return current().byType().get(type);
+    }
+
+    /**
+     * Return the types under a limit.
+     * @throws IllegalArgumentException if no member has that limit
+     */
+    public List<String> typesOf(String limit) {
+        return current().require(limit).types();
+    }
+
+    /**
+     * Return whether a member has an earlier version, which knows neither groups nor
+     * pauses.
+     */
+    public boolean hasEarlierVersion() {
+        ClusterLimits limits = current();
+        return limits.nodes().size() < limits.members().size();
+    }
+
+    /**
+     * Start the dispatchers that this member should run, after the members have changed.
+     */
+    void startDispatchers() {
+        current().byName().keySet().forEach(this::dispatcherOf);
+    }
+
+    private synchronized @Nullable LimitDispatcher dispatcherOf(String name) {
+        ClusterLimits limits = current();
+        Limit limit = limits.byName().get(name);
+        if (limit == null || this.closed || !this.members.self().equals(limits.dispatcher())) {
+            return null;
+        }
+        return this.dispatchers.computeIfAbsent(name, (_) -> {
+            LimitDispatcher dispatcher = new LimitDispatcher(limit, limits, this.members, this.inboxes.get());
+            List<Flow> flows = new ArrayList<>(this.census.flows().keySet());
+            // Otherwise the same groups would be first after each change of the members.
+            Collections.shuffle(flows, ThreadLocalRandom.current());
+            flows.stream()
+                .filter((flow) -> limit.types().contains(flow.type()))
+                .forEach((flow) -> dispatcher.hint(new Hint(flow.type(), flow.lane().value(), 0, null)));
+            return dispatcher;
+        });
+    }
+
+    /**
+     * Pass the messages that polling has found under a limit to its dispatcher, if that
+     * runs here.
+     */
+    void found(String limit, List<MessageStore.Due> page) {
+        Optional.ofNullable(dispatcherOf(limit)).ifPresent((dispatcher) -> dispatcher.found(page));
+    }
+
+    /** Report a limited message to the dispatcher. */
+    void hint(Hint hint) {
+        synchronized (this.hints) {
+            if (this.hints.size() < MAX_HINTS) {
+                this.hints.merge(new Hint(hint.type(), hint.lane(), 0, hint.receiver()), hint,
+                        BinaryOperator.minBy(Comparator.comparingLong(Hint::time)));
+            }
+        }
+        this.hinting.request(true);
+    }
+
+    private void sendHints() {
+        List<Hint> batch;
+        synchronized (this.hints) {
+            batch = List.copyOf(this.hints.values());
+            this.hints.clear();
+        }
+        ClusterLimits limits = current();
+        String node = (limits.dispatcher() != null) ? limits.nodes().get(limits.dispatcher()) : null;
+        if (node != null && !batch.isEmpty()) {
+            this.members.cluster().send(node, new LimitMessage.Hints(batch));
+        }
+    }
+
+    void receive(LimitMessage.Hints received) {
+        for (Hint hint : received.hints()) {
+            Optional.ofNullable(of(hint.type()))
+                .map((limit) -> dispatcherOf(limit.name()))
+                .ifPresent((dispatcher) -> dispatcher.hint(hint));
+        }
+    }
+
+    void receive(LimitMessage.TurnReport report) {
+        this.dispatchers.values().forEach((dispatcher) -> dispatcher.report(report));
+    }
+
+    Census census() {
+        return this.census;
+    }
+
+    /** Return the names of the limits in this member's configuration. */
+    public List<String> configuredNames() {
+        return this.own.stream().map(Limit::name).toList();
+    }
+
+    /** Return the limits of the cluster with their backlogs. */
+    public List<Status> status() {
+        return current().byName().values().stream().map(this::statusOf).toList();
+    }
+
+    /** Return the status of one of the {@link #configuredNames()}. */
+    public Status status(String name) {
+        return statusOf(Objects.requireNonNull(current().byName().get(name)));
+    }
+
+    private Status statusOf(Limit limit) {
+        Census.Count count = limit.types()
+            .stream()
+            .map(this.census::ofType)
+            .reduce(Census.Count.NONE, Census.Count::plus);
+        return new Status(limit.name(), limit.types(), ifSet(limit.total().maxConcurrent()),
+                ifSet(limit.total().maxPerSecond()), ifSet(limit.perGroup().maxConcurrent()),
+                ifSet(limit.perGroup().maxPerSecond()), count.due(), count.oldestSeconds(this.inboxes.get().now()));
+    }
+
+    private static <N extends Number> @Nullable N ifSet(N value) {
+        return (value.doubleValue() > 0) ? value : null;
+    }
+
+    synchronized void close() {
+        this.closed = true;
+        closeDispatchers();
     }
 
 }

@@ -1,15 +1,24 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.protocol.LimitMessage;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.MessageStore.Due;
 import io.processhub.internal.store.TransactionalStore;
@@ -23,7 +32,7 @@ import org.slf4j.Logger;
  * Within a backlog it keeps two positions. The <em>head</em> reads each message once,
  * when it falls due, so that no backlog hides another type. The <em>sweep</em> cycles
  * through all due messages, and finds those that did not fit into the queue, committed
- * late or have changed their member.
+ * late or have changed their member. Messages under a limit are passed to its dispatcher.
  */
 public final class MessagePoller implements DueWork.Source {
 
@@ -51,8 +60,10 @@ public final class MessagePoller implements DueWork.Source {
 
     private Due sweep = Due.START;
 
-    /** Counts what the sweep has read since it last began. */
-    private MessageLimits.Census swept;
+    /** The lanes without a limit whose messages were passed over because of a pause. */
+    private final Set<Flow> paused = new HashSet<>();
+
+    private final Census census;
 
     private long nextSnapshotCheck = Time.nanos();
 
@@ -67,7 +78,7 @@ public final class MessagePoller implements DueWork.Source {
     public MessagePoller(MessageDelivery delivery, Predicate<ChildKey> responsible) {
         this.delivery = delivery;
         this.responsible = responsible;
-        this.swept = delivery.limits().beginCensus();
+        this.census = delivery.limits().census();
     }
 
     /** Return the hub's backlog. It keeps aging while the database cannot be read. */
@@ -118,24 +129,47 @@ public final class MessagePoller implements DueWork.Source {
 
     private void findReceivers(MessageStore store, long now) {
         this.delivery.queueRetries(now);
+        this.delivery.limits().startDispatchers();
+        resume(store, now);
         int turns = this.delivery.queue().takeTurnCount();
         if (!this.head.equals(Due.START)) {
             advanceSweep(store, now, turns);
         }
-        MessageLimits.Census all = this.head.equals(Due.START) ? this.delivery.limits().beginCensus() : null;
+        Census.Pass all = this.head.equals(Due.START) ? new Census.Pass() : null;
         for (int page = 0; page < MAX_PAGES; page++) {
             List<Due> due = store.findDue(now, this.head, PAGE);
             boolean few = page == 0 && due.size() <= FEW;
-            ownReceivers(due, now).forEach(few ? this.delivery::deliver : this.delivery.queue()::addToBacklog);
+            // A new dispatcher needs the lanes that the sweep has not reached yet.
+            route(due, now, (all != null) ? all::add : (flow, _) -> this.census.addToSweep(flow, Census.Count.NONE))
+                .forEach(few ? this.delivery::deliver : this.delivery.queue()::addToBacklog);
             this.head = (due.isEmpty() || few && this.head.equals(Due.START)) ? this.head : due.getLast();
-            if (all != null) {
-                all.add(due);
-            }
             if (due.size() < PAGE) {
                 break;
             }
         }
-        Optional.ofNullable(all).ifPresent(MessageLimits.Census::publish);
+        Optional.ofNullable(all).ifPresent(this.census::publish);
+    }
+
+    /**
+     * Continue with the lanes whose pause has ended, because the sweep may be far from
+     * them.
+     */
+    private void resume(MessageStore store, long now) {
+        MessagePauses pauses = this.delivery.pauses();
+        // Health and the dashboard show the last result.
+        if (!pauses.known().isEmpty() || this.backlog.due() > 0) {
+            pauses.current();
+        }
+        for (Flow flow : this.paused.stream().filter((held) -> !pauses.holds(held)).limit(FEW).toList()) {
+            store.readLane(flow.lane(), -1, PAGE)
+                .stream()
+                .filter((message) -> Lane.timeOf(message.position()) <= now)
+                .map(MessageStore.InLane::receiver)
+                .distinct()
+                .filter(this.responsible)
+                .forEach(this.delivery.queue()::addToBacklog);
+            this.paused.remove(flow);
+        }
     }
 
     /** Read one page, or enough to move twice as fast as the deliveries. */
@@ -143,14 +177,13 @@ public final class MessagePoller implements DueWork.Source {
         long wanted = 2L * turns;
         for (int page = 0; page < MAX_PAGES; page++) {
             List<Due> due = store.findDue(now, this.sweep, PAGE);
-            List<ChildKey> own = ownReceivers(due, now);
+            List<ChildKey> own = route(due, now, this.census::addToSweep);
             own.forEach(this.delivery.queue()::addToBacklog);
             this.head = (this.sweep.equals(Due.START) && due.size() <= FEW) ? Due.START : this.head;
             this.sweep = (due.size() < PAGE) ? Due.START : due.getLast();
-            this.swept.add(due);
+
             if (due.size() < PAGE) {
-                this.swept.publish();
-                this.swept = this.delivery.limits().beginCensus();
+                this.census.endSweep();
             }
             // A page of stuck messages counts too, so that other traffic does not cause a
             // full scan each time.
@@ -161,17 +194,36 @@ public final class MessagePoller implements DueWork.Source {
         }
     }
 
-    private List<ChildKey> ownReceivers(List<Due> due, long now) {
-        due.stream()
+    /**
+     * Count a page, pass its limited messages to their dispatchers, and return this
+     * member's other receivers that can continue.
+     */
+    private List<ChildKey> route(List<Due> page, long now, BiConsumer<Flow, Census.Count> counter) {
+        page.stream()
             .collect(Collectors.groupingBy(Due::receiver, Collectors.counting()))
             .forEach(this.delivery.backlogLimit()::found);
-        return due.stream()
-            .filter((message) -> message.retryAt() <= now)
-            .map(Due::receiver)
-            .distinct()
-            .filter((receiver) -> !this.delivery.limits().isWaiting(receiver))
-            .filter(this.responsible)
-            .toList();
+        ClusterLimits limits = this.delivery.limits().current();
+        Map<String, List<Due>> limited = new HashMap<>();
+        Set<ChildKey> others = new LinkedHashSet<>();
+        for (Due message : page) {
+            Flow flow = new Flow(this.delivery.typeOf(message.receiver()), message.lane());
+            counter.accept(flow, new Census.Count(1, message.readyAt()));
+            if (message.retryAt() > now) {
+                continue;
+            }
+            LimitMessage.Limit limit = limits.byType().get(flow.type());
+            if (limit != null) {
+                limited.computeIfAbsent(limit.name(), (_) -> new ArrayList<>()).add(message);
+            }
+            else if (!this.delivery.pauses().holds(flow)) {
+                others.add(message.receiver());
+            }
+            else if (this.paused.size() < FairQueue.MAX_LANES) {
+                this.paused.add(flow);
+            }
+        }
+        limited.forEach(this.delivery.limits()::found);
+        return others.stream().filter(this.responsible).toList();
     }
 
 }

@@ -48,7 +48,7 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), this::context);
         requireRoom(stored);
-        add(new MessageChange.Send(stored));
+        add(new MessageChange.Send(this.delivery.assignLane(stored, message.group(), message.priority())));
         return stored.id();
     }
 

@@ -1,23 +1,23 @@
 package io.processhub.internal.message;
 
+import java.util.List;
+
+import io.processhub.internal.store.StoredMessage;
+
 /** The time in which one receiver executes its messages. */
 @FunctionalInterface
 interface Turn {
 
-    /** Return whether a further message may follow in this turn. */
-    boolean mayContinue();
+    /** Read the messages that could take the place of one that has been withdrawn. */
+    List<StoredMessage> substitutes();
 
     /** Return whether this turn has a permit of the receiver's limit. */
-    default boolean isPermitted() {
+    default boolean hasPermit() {
         return false;
     }
 
     /** Record that a message's method begins. */
     default void started() {
-    }
-
-    /** Return the permit early, because no message will be executed. */
-    default void release() {
     }
 
 }

@@ -33,7 +33,6 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.hub.Vitals;
 import io.processhub.internal.message.MessageDelivery;
-import io.processhub.internal.message.MessageLimits;
 import io.processhub.internal.restart.QuarantineMark;
 import io.processhub.internal.state.CheckpointCounts;
 import io.processhub.internal.store.WriteMonitor;
@@ -207,9 +206,8 @@ public final class HubMeters implements MeterBinder {
                 .counter("processhub.messages.attempts", this.hub, (hub) -> hub.messages().count(event).doubleValue(),
                         "Attempts of this member to deliver stored messages");
         }
-        List<MessageLimits.Status> limits = this.hub.messages().limitStatus();
-        for (int i = 0; i < limits.size(); i++) {
-            bindLimit(meters.with("limit", limits.get(i).name()), i);
+        for (String limit : this.hub.messages().limits().configuredNames()) {
+            bindLimit(meters.with("limit", limit), limit);
         }
         meters.gauge("processhub.messages.due", (hub) -> hub.vitals().messages().due(),
                 "Due messages of the whole hub that await delivery");
@@ -219,12 +217,12 @@ public final class HubMeters implements MeterBinder {
                 "Time for which the oldest due message of the whole hub has waited");
     }
 
-    private void bindLimit(Meters meters, int index) {
-        meters.gauge("processhub.messages.limit.due", (hub) -> hub.messages().limitStatus().get(index).due(),
+    private void bindLimit(Meters meters, String limit) {
+        meters.gauge("processhub.messages.limit.due", (hub) -> hub.messages().limits().status(limit).due(),
                 "Due messages of the whole hub behind a limit");
         meters.time(
                 "processhub.messages.limit.overdue", (hub) -> hub.isAlive()
-                        ? Duration.ofSeconds(hub.messages().limitStatus().get(index).oldestSeconds()) : null,
+                        ? Duration.ofSeconds(hub.messages().limits().status(limit).oldestSeconds()) : null,
                 "Time for which the oldest due message behind a limit has waited");
     }
 

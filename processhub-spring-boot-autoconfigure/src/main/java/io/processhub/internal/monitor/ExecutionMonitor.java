@@ -40,6 +40,8 @@ public final class ExecutionMonitor {
 
     private final Set<Waiter> waiting = ConcurrentHashMap.newKeySet();
 
+    private final Set<Deadline> deadlines = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong queuedBytes = new AtomicLong();
 
     private volatile List<Watch> blocked = List.of();
@@ -98,6 +100,16 @@ public final class ExecutionMonitor {
         return watch;
     }
 
+    /**
+     * Interrupt the current thread each time that a timeout elapses, until the returned
+     * handle is closed.
+     */
+    public Deadline interruptAfter(Duration timeout) {
+        Deadline deadline = new Deadline(timeout.toNanos());
+        this.deadlines.add(deadline);
+        return deadline;
+    }
+
     /** Apply an action to each thread that is in a call or callback. */
     public void forEachThread(BiConsumer<ChildKey, Thread> action) {
         this.watches.forEach((watch) -> action.accept(watch.key, watch.thread));
@@ -124,9 +136,13 @@ public final class ExecutionMonitor {
         this.waiting.forEach(Waiter::checkForDeadlock);
     }
 
-    /** Drop the expired calls and report the blocked ones. Called twice a second. */
+    /**
+     * Drop the expired calls, apply the timeouts and report the blocked calls. Called
+     * twice a second.
+     */
     public void checkCalls() {
         this.backlogs.forEach(Backlog::dropExpired);
+        this.deadlines.forEach(Deadline::check);
         reportBlocked();
         this.failures.logDue();
     }
@@ -179,6 +195,48 @@ public final class ExecutionMonitor {
     public interface Waiter {
 
         void checkForDeadlock();
+
+    }
+
+    /** The timeout of the code on one thread. Pauses of this member do not count. */
+    public final class Deadline implements AutoCloseable {
+
+        private final Thread thread = Thread.currentThread();
+
+        private final long timeout;
+
+        private long since = ExecutionMonitor.this.clock.nanos();
+
+        private boolean exceeded;
+
+        private boolean closed;
+
+        private Deadline(long timeout) {
+            this.timeout = timeout;
+        }
+
+        private synchronized void check() {
+            long now = ExecutionMonitor.this.clock.nanos();
+            if (!this.closed && now - this.since >= this.timeout) {
+                this.since = now;
+                this.exceeded = true;
+                this.thread.interrupt();
+            }
+        }
+
+        public synchronized boolean isExceeded() {
+            return this.exceeded;
+        }
+
+        /** Called by the thread, which is then no longer interrupted. */
+        @Override
+        public synchronized void close() {
+            this.closed = true;
+            ExecutionMonitor.this.deadlines.remove(this);
+            if (this.exceeded) {
+                Thread.interrupted();
+            }
+        }
 
     }
 

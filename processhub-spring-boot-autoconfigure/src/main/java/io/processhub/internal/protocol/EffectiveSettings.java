@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 import io.processhub.Member;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes all members use the same strategies while their settings differ, as they do
@@ -30,6 +31,8 @@ public final class EffectiveSettings {
 
     private volatile MovePause pause = MovePause.NONE;
 
+    private LimitMessage.@Nullable Limits limits;
+
     /**
      * Create an instance for a member that has not seen any other member yet.
      * @param strategies the strategies for this member's own settings
@@ -44,7 +47,14 @@ public final class EffectiveSettings {
     }
 
     private void introduce() {
-        this.member.membership().profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, true));
+        this.member.membership()
+            .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, true, this.limits));
+    }
+
+    /** Include the limits of messages in this member's profile, before it starts. */
+    public void announce(LimitMessage.Limits own) {
+        this.limits = own;
+        introduce();
     }
 
     /** Return the strategies that all members currently use. */

@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param pause the latest request to pause or resume moves that the member knows, or
  * {@code null} if it is unknown
  * @param hostsRanges {@code true} in every supported version
+ * @param limits its limits of messages, or {@code null} if its version has no dispatcher
  */
-public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause, boolean hostsRanges) {
+public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause, boolean hostsRanges,
+        LimitMessage.@Nullable Limits limits) {
 
     /** The profile of a member that has not sent one. */
-    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false);
+    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false, null);
 
     public MemberProfile {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));

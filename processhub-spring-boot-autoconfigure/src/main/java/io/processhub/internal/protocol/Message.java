@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * A message between members. Messages may be lost, delayed, duplicated or reordered, so
  * correctness never depends on the delivery of a single message.
  */
-public sealed interface Message
-        permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse, Message.MoveChild,
-        Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
-        Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
-        Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, Message.Watching, Message.Stalls,
-        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, VotingMessage, CallMessage, EntityMessage {
+public sealed interface Message permits Message.Hello, Message.Goodbye, Message.StartChildren, Message.StartResponse,
+        Message.MoveChild, Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren,
+        Message.ChildrenPrepared, Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest,
+        Message.SyncRequest, Message.SyncEnd, Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled,
+        Message.Watching, Message.Stalls, Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets,
+        VotingMessage, CallMessage, EntityMessage, LimitMessage {
 
     /**
      * The protocol version that this release announces, and the oldest that it works
@@ -327,9 +327,11 @@ public sealed interface Message
      * @param entityTypes the names of the interfaces that each entity type implements
      * @param childTypes the same for the other types
      * @param rejecting whether it rejects calls, because it expects no quorum soon
+     * @param limits its limits of messages, as in {@link MemberProfile}
      */
     record WorkerStatus(Member member, boolean serving, Map<String, List<String>> entityTypes,
-            Map<String, List<String>> childTypes, boolean rejecting) implements Message {
+            Map<String, List<String>> childTypes, boolean rejecting,
+            LimitMessage.@Nullable Limits limits) implements Message {
     }
 
     /**

@@ -14,7 +14,10 @@ public interface SharedTexts {
 
     @Nullable String get(String key);
 
-    /** Replace a text if it has the expected value, and return whether it had. */
+    /**
+     * Replace a text if it has the expected value, and return whether it had. An empty
+     * text is removed.
+     */
     boolean replace(String key, @Nullable String expected, String next);
 
     /** Return texts that only this JVM sees. */
@@ -33,6 +36,9 @@ public interface SharedTexts {
 
             @Override
             public boolean replace(String key, @Nullable String expected, String next) {
+                if (next.isEmpty()) {
+                    return expected == null || map.get().remove(key, expected);
+                }
                 return (expected != null) ? map.get().replace(key, expected, next)
                         : map.get().putIfAbsent(key, next) == null;
             }

@@ -1,10 +1,14 @@
 package io.processhub.internal.state;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+
+import io.processhub.internal.protocol.LimitMessage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The limits of stored messages.
@@ -30,6 +34,7 @@ public record MessageSettings(long maxSize, int maxBacklog, int maxAttempts, Lis
         }
         requireOnePerType(receivers, ReceiverSettings::isLimited, "limits");
         requireOnePerType(receivers, (receiver) -> receiver.retries() != null, "retries");
+        requireOnePerType(receivers, (receiver) -> receiver.timeout() != null, "a timeout");
     }
 
     private static void requireOnePerType(List<ReceiverSettings> receivers, Predicate<ReceiverSettings> filter,
@@ -48,6 +53,24 @@ public record MessageSettings(long maxSize, int maxBacklog, int maxAttempts, Lis
     public MessageSettings forTypes(List<String> known) {
         return new MessageSettings(this.maxSize, this.maxBacklog, this.maxAttempts,
                 this.receivers.stream().map((receiver) -> receiver.resolve(known)).distinct().toList());
+    }
+
+    /** Return the limits that this member announces. */
+    public List<LimitMessage.Limit> limits() {
+        return this.receivers.stream()
+            .filter(ReceiverSettings::isLimited)
+            .map((receiver) -> new LimitMessage.Limit(receiver.name(), receiver.types(), receiver.total(),
+                    receiver.perGroup()))
+            .toList();
+    }
+
+    public @Nullable Duration timeoutOf(String type) {
+        for (ReceiverSettings receiver : this.receivers) {
+            if (receiver.timeout() != null && receiver.types().contains(type)) {
+                return receiver.timeout();
+            }
+        }
+        return null;
     }
 
     public ReceiverSettings.Retries retriesOf(String type) {

@@ -4,19 +4,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
+import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.time.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits and retries of the messages to some child types.
+ * The limits, retries and timeout of the messages to some child types.
  *
  * @param name identifies the limit throughout the cluster
- * @param maxConcurrent how many messages may run at once in the cluster, or 0 for any
- * @param maxPerSecond how many messages may start per second in the cluster, or 0 for any
+ * @param total the limit of all messages
+ * @param perGroup the limit of each group
  * @param retries the retries, or {@code null} if these settings do not change them
+ * @param timeout the timeout of an attempt, or {@code null} if these settings have none
  */
-public record ReceiverSettings(String name, List<String> types, int maxConcurrent, double maxPerSecond,
-        @Nullable Retries retries) {
+public record ReceiverSettings(String name, List<String> types, Allowance total, Allowance perGroup,
+        @Nullable Retries retries, @Nullable Duration timeout) {
 
     /** Return a type as an environment variable names it. */
     private static String uniform(String type) {
@@ -31,11 +33,11 @@ public record ReceiverSettings(String name, List<String> types, int maxConcurren
             .toList();
         // The name identifies the limit, however a member has spelled it.
         return new ReceiverSettings(this.types.equals(List.of(this.name)) ? resolved.getFirst() : this.name, resolved,
-                this.maxConcurrent, this.maxPerSecond, this.retries);
+                this.total, this.perGroup, this.retries, this.timeout);
     }
 
     public boolean isLimited() {
-        return this.maxConcurrent > 0 || this.maxPerSecond > 0;
+        return this.total.isLimited() || this.perGroup.isLimited();
     }
 
     /** How often and when a failed message is attempted again. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
+import io.processhub.HubMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,10 @@ public interface MessageStore {
 
     /** Return the slot of a receiver's message with the given name. */
     String slotOf(ChildKey receiver, String name);
+
+    Lane laneOf(String type, HubMessage.Priority priority, @Nullable String group);
+
+    PauseStore pauses();
 
     @Nullable StoredMessage find(String slot);
 
@@ -39,6 +44,12 @@ public interface MessageStore {
     boolean discard(StoredMessage message, long now);
 
     /**
+     * Discard the pending messages that no transaction has locked, and return their
+     * number.
+     */
+    int discardAll(List<StoredMessage> messages, long now);
+
+    /**
      * Return a receiver's next due messages in the order of sending: up to the limit
      * without a delay, and as many delayed ones with the earliest times. Senders that
      * have a message awaiting a retry are left out. Concurrent calls with the same limit
@@ -46,12 +57,34 @@ public interface MessageStore {
      */
     List<StoredMessage> next(ChildKey receiver, long now, int limit);
 
+    /**
+     * Like {@link #next}, but for one sender. This and the next two methods may scan the
+     * receiver's whole inbox.
+     */
+    List<StoredMessage> nextFrom(ChildKey receiver, String sender, long now, int limit);
+
+    /**
+     * Return the sender of a receiver's first due message in a lane, leaving out some
+     * senders and those that await a retry.
+     */
+    @Nullable String firstSender(ChildKey receiver, Lane lane, List<String> except, long now);
+
+    /** Return the lanes of a receiver's due messages, oldest first. */
+    List<Lane> lanesOf(ChildKey receiver, long now);
+
+    /** Return the messages of a lane after a position, whether or not they are due. */
+    List<InLane> readLane(Lane lane, long after, int limit);
+
+    /** Return any message of a lane. */
+    @Nullable StoredMessage findIn(Lane lane);
+
     /** Count a receiver's due messages, up to a limit. */
     int countDue(ChildKey receiver, long now, int limit);
 
     /**
-     * Record a failed attempt, unless the message no longer {@linkplain #exists exists}.
-     * A running copy returns to its original slot if that is not locked.
+     * Record a failed or postponed attempt, unless the message no longer
+     * {@linkplain #exists exists}. A running copy returns to its original slot if that is
+     * not locked.
      */
     void retryAt(StoredMessage message, long time, int attempts, String error);
 
@@ -102,11 +135,15 @@ public interface MessageStore {
     }
 
     /** A message whose time has come, although it may await a retry. */
-    record Due(ChildKey receiver, long readyAt, long sequence, long retryAt) {
+    record Due(ChildKey receiver, long readyAt, long sequence, long retryAt, Lane lane) {
 
         /** Precedes all messages. */
-        public static final Due START = new Due(ChildKey.of("start"), Long.MIN_VALUE, 0, 0);
+        public static final Due START = new Due(ChildKey.of("start"), Long.MIN_VALUE, 0, 0, Lane.NONE);
 
+    }
+
+    /** A pending message and its position in its lane. */
+    record InLane(ChildKey receiver, long position) {
     }
 
     /** Some messages, and the cursor of the next page if there may be one. */

@@ -11,16 +11,24 @@ import org.jspecify.annotations.Nullable;
  * @param sender the sending child, or a unique text for a thread outside a child; the
  * messages of one sender keep their order
  * @param compensation the {@link Invocation} to send if this message fails, as JSON
- * @param context the entries that are propagated from the sender, as JSON
+ * @param context the entries that are propagated from the sender, and the group and the
+ * priority, as JSON
  * @param dueAt when the message is due, or 0 if it has no delay, so that its order
  * depends on no clock
  * @param attempts the number of failed attempts
+ * @param lane the lane of a pending message
  */
 public record StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,
-        String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error) {
+        String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error, Lane lane) {
 
     /** The suffix of a running copy's slot. */
     public static final String RUNNING = "+run";
+
+    /** Create a message that has no lane yet. */
+    public StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,
+            String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error) {
+        this(slot, id, sender, call, compensation, context, sentAt, dueAt, status, attempts, error, Lane.NONE);
+    }
 
     /** A method of a child, and its arguments as a JSON array. */
     public record Invocation(String receiver, String method, String args) {
@@ -68,8 +76,14 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
      * which no sender writes.
      */
     public StoredMessage runningCopy() {
-        return !needsRunningCopy() ? this : new StoredMessage(this.slot + RUNNING, this.id, this.sender, this.call,
-                this.compensation, this.context, this.sentAt, this.dueAt, this.status, this.attempts, this.error);
+        return !needsRunningCopy() ? this
+                : new StoredMessage(this.slot + RUNNING, this.id, this.sender, this.call, this.compensation,
+                        this.context, this.sentAt, this.dueAt, this.status, this.attempts, this.error, this.lane);
+    }
+
+    public StoredMessage in(Lane assigned) {
+        return new StoredMessage(this.slot, this.id, this.sender, this.call, this.compensation, this.context,
+                this.sentAt, this.dueAt, this.status, this.attempts, this.error, assigned);
     }
 
     /** Return the slot to which this message was sent. */

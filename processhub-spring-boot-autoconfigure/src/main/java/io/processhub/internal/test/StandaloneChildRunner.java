@@ -305,7 +305,7 @@ public final class StandaloneChildRunner {
 
     CompletableFuture<MessageAttempt.Outcome> deliver(StoredMessage message, MessageOutbox outbox) {
         MessageAttempt attempt = MessageAttempt.of(message, this.json, MessageEncoder.contextOf(message), outbox,
-                () -> true);
+                () -> true, null);
         deliver(List.of(attempt));
         return attempt.outcome();
     }

@@ -1,29 +1,40 @@
 package io.processhub.internal.test;
 
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.Hub;
 import io.processhub.HubMessage;
+import io.processhub.MessagePause;
+import io.processhub.MessagePostponedException;
+import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.entity.AlarmTimer;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.message.MessageEncoder;
+import io.processhub.internal.message.MessagePauses;
+import io.processhub.internal.message.PauseSet;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.state.MessageSettings;
@@ -44,13 +55,22 @@ public final class StandaloneMessages implements MessageOutbox {
 
     private final Map<String, Retry> retries = new ConcurrentHashMap<>();
 
+    private final List<PauseSet.Stored> pauses = new CopyOnWriteArrayList<>();
+
     private final InstantSource clock;
+
+    private final Supplier<Collection<StandaloneMessages>> connected;
 
     private record Retry(int failures, long at) {
     }
 
-    public StandaloneMessages(InstantSource clock) {
+    /**
+     * Create an instance that shares its pauses with the connected ones, which include
+     * it.
+     */
+    public StandaloneMessages(InstantSource clock, Supplier<Collection<StandaloneMessages>> connected) {
         this.clock = clock;
+        this.connected = connected;
     }
 
     /**
@@ -66,7 +86,7 @@ public final class StandaloneMessages implements MessageOutbox {
         return new ProcessHubTemplate(
                 (Hub) Proxy.newProxyInstance(Hub.class.getClassLoader(), new Class<?>[] { Hub.class }, (_, _, _) -> {
                     throw new IllegalStateException(
-                            "A ChildTestKit has no hub, and supports only send and cancelMessage. Pass a mock to with(), or use a ClusterTestKit.");
+                            "A ChildTestKit has no hub, and supports only the operations on messages. Pass a mock to with(), or use a ClusterTestKit.");
                 })) {
 
             @Override
@@ -87,7 +107,47 @@ public final class StandaloneMessages implements MessageOutbox {
                 add(new MessageChange.Cancel(TextDigest.hex(id, name)));
             }
 
+            @Override
+            public MessagePause pauseMessages(MessageSelector messages) {
+                resumeMessages(messages);
+                return addPause(messages, Long.MAX_VALUE, false);
+            }
+
+            @Override
+            public MessagePause pauseMessages(MessageSelector messages, Duration duration) {
+                resumeMessages(messages);
+                return addPause(messages, StandaloneMessages.this.clock.millis() + duration.toMillis(), false);
+            }
+
+            @Override
+            public boolean resumeMessages(MessageSelector messages) {
+                boolean paused = messagePauses().stream().anyMatch((pause) -> pause.messages().equals(messages));
+                StandaloneMessages.this.connected.get()
+                    .forEach((other) -> other.pauses.removeIf((pause) -> pause.content().messages().equals(messages)));
+                return paused;
+            }
+
+            @Override
+            public List<MessagePause> messagePauses() {
+                return currentPauses().list();
+            }
+
         };
+    }
+
+    private MessagePause addPause(MessageSelector messages, long until, boolean postponed) {
+        PauseSet.Stored pause = new PauseSet.Stored(UUID.randomUUID().toString(),
+                new PauseSet.Content(messages, List.of(), "the test", postponed), this.clock.millis(), until);
+        this.pauses.add(pause);
+        return pause.toPause();
+    }
+
+    private PauseSet currentPauses() {
+        return new PauseSet(this.connected.get()
+            .stream()
+            .flatMap((other) -> other.pauses.stream())
+            .filter((pause) -> pause.until() > this.clock.millis())
+            .toList());
     }
 
     private void add(MessageChange change) {
@@ -120,27 +180,44 @@ public final class StandaloneMessages implements MessageOutbox {
     /**
      * Return the next message for one of the receivers. Only the first of each sender and
      * receiver qualifies.
+     * @param receivers the type of each receiver
      */
-    public Optional<StoredMessage> next(Set<ChildKey> receivers) {
+    public Optional<Due> next(Map<ChildKey, String> receivers) {
+        PauseSet current = currentPauses();
         Set<List<Object>> pairs = new HashSet<>();
         return all().stream()
             .filter((message) -> message.status() == StoredMessage.Status.PENDING
-                    && receivers.contains(message.receiver())
+                    && receivers.containsKey(message.receiver())
                     && pairs.add(List.of(message.sender(), message.receiver())))
-            .min(Comparator.comparing(this::timeOf));
+            .map((message) -> {
+                // A kit has no limits, so a type stands for its own.
+                String type = Objects.requireNonNull(receivers.get(message.receiver()));
+                return new Due(message, type,
+                        Instant.ofEpochMilli(Math.max(current.endOf(type, type, MessageEncoder.groupKeyOf(message)),
+                                this.retries.getOrDefault(message.id(), new Retry(0, message.readyAt())).at())));
+            })
+            .min(Comparator.comparing(Due::time));
     }
 
-    public Instant timeOf(StoredMessage message) {
-        return Instant.ofEpochMilli(this.retries.getOrDefault(message.id(), new Retry(0, message.readyAt())).at());
+    /** A message, its receiver's type, and when it can be delivered. */
+    public record Due(StoredMessage message, String type, Instant time) {
     }
 
     /** Make one attempt to deliver a message, and wait for it. */
-    public void deliver(StoredMessage message, StandaloneChildRunner receiver) {
+    public void deliver(Due due, StandaloneChildRunner receiver) {
+        StoredMessage message = due.message();
         MessageAttempt.Outcome outcome = receiver.deliver(message, this).join();
         int failures = this.retries.getOrDefault(message.id(), new Retry(0, 0)).failures() + 1;
+        MessagePostponedException postponed = outcome.postponement();
         if (outcome.verdict() == MessageAttempt.Verdict.DONE) {
             // The receiver reports its commit to its own messages if it has sent any.
             committed(List.of(new MessageChange.Consume(message)));
+        }
+        else if (postponed != null) {
+            long until = this.clock.millis() + DeliveryRules.delayOf(postponed).toMillis();
+            this.retries.put(message.id(), new Retry(failures - 1, until));
+            Optional.ofNullable(MessagePauses.selectorOf(message, due.type(), null, postponed.extent()))
+                .ifPresent((messages) -> addPause(messages, until, true));
         }
         else if (outcome.verdict() == MessageAttempt.Verdict.REFUSED
                 || failures == MessageSettings.DEFAULT.maxAttempts()) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.micrometer.tracing.Span;
@@ -22,6 +23,7 @@ import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.transaction.Accounts;
 import io.processhub.support.H2Databases;
+import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
 import io.processhub.support.WebMember;
 import io.processhub.support.WebMember.Response;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
 import tools.jackson.databind.JsonNode;
@@ -41,6 +44,7 @@ import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static io.processhub.internal.actuate.ActuatorCluster.HUB;
 import static io.processhub.internal.transaction.Accounts.script;
@@ -237,6 +241,46 @@ class StoredDataEndpointClusterTest {
         assertThat(post("discard-message", Map.of("id", second, "slot", slot)).status()).isEqualTo(200);
         assertThat(post("discard-message", Map.of("id", stranded)).status()).isEqualTo(200);
         assertThat(this.showing.get(pages).list("messages")).isEmpty();
+    }
+
+    @Test
+    void messagesToEntitiesArePausedShownByGroupAndDiscardedByFilter() {
+        assertThat(post("pause", Map.of("type", "durable")).detail()).contains("pause-messages");
+        assertThat(post("pause-messages", Map.of("type", "durable", "duration", "1h")).body().path("by").asString())
+            .isEqualTo("operator anonymous");
+        assertThat(this.hiding.get(HUB + "/message-pauses").list("pauses")).singleElement()
+            .matches((pause) -> pause.hasNonNull("until"));
+        String kept = hub()
+            .send(message("kept", (a) -> a.add(1)).inGroup("small").withPriority(HubMessage.Priority.HIGH));
+        HubMessage wrong = message("flooded", (a) -> a.add(1)).inGroup("bug");
+        int count = LongRun.size(300, 20_000);
+        this.showing.context()
+            .getBean(TransactionTemplate.class)
+            .executeWithoutResult((_) -> IntStream.range(0, count).forEach((_) -> hub().send(wrong)));
+        JsonNode groups = await().until(() -> this.hiding.get(HUB + "/message-groups?type=durable").body(),
+                (found) -> found.at("/largest/0/due").asInt(0) == count);
+        assertThat(List.of(groups.at("/largest/0/group").asString(), groups.at("/oldest/0/group").asString()))
+            .containsExactly("bug", "small");
+        assertThat(this.hiding.get(HUB + "/messages?state=pending&group=small").text()).contains(kept, "HIGH")
+            .doesNotContain("flooded");
+        await()
+            .until(() -> this.hiding.get("/health").text().contains("type 'durable' are paused by operator anonymous"));
+        assertThat(post("discard-messages", Map.of("group", "bug", "search", "flooded")).body().path("count").asInt())
+            .isEqualTo(count);
+        assertThat(post("resume-messages", Map.of("type", "durable")).status()).isEqualTo(200);
+        assertThat(post("resume-messages", Map.of("type", "durable")).status()).isEqualTo(404);
+        await().untilAsserted(() -> assertThat(account("durable", "kept").amounts()).containsExactly(1L));
+        assertThat(account("durable", "flooded").amounts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "pause-messages, type, durabel", "pause-messages, limit, unknown", "pause-messages, group, ' '",
+            "pause-messages, duration, 5m", "discard-messages, search, ''", "discard-messages, limit, unknown" })
+    void invalidSelectionOfMessagesSaysWhatIsExpected(String action, String field, String value) {
+        assertThat(post(action, Map.of(field, value)).detail()).contains("expected");
+        assertThat(post("pause-messages", Map.of("group", "a", "duration", "30")).detail())
+            .contains("a number and a unit");
+        assertThat(hub().messagePauses()).isEmpty();
     }
 
     @Test

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.PriorityQueue;
@@ -13,7 +12,7 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
-import io.processhub.internal.state.ReceiverSettings;
+import io.processhub.internal.protocol.Allowance;
 import io.processhub.support.Seeds;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -34,7 +33,7 @@ class LimitShareTest {
 
         private final Random random;
 
-        private final ReceiverSettings limit;
+        private final Allowance limit;
 
         private final Map<String, Node> nodes = new LinkedHashMap<>();
 
@@ -59,7 +58,7 @@ class LimitShareTest {
 
         Cluster(long seed, int maxConcurrent, double maxPerSecond, int members) {
             this.random = new Random(seed);
-            this.limit = new ReceiverSettings("limit", List.of(), maxConcurrent, maxPerSecond, null);
+            this.limit = new Allowance(maxConcurrent, maxPerSecond);
             IntStream.range(0, members).forEach((i) -> join("m" + i));
         }
 

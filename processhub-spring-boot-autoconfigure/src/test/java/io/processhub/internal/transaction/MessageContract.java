@@ -17,13 +17,18 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import io.processhub.ChildKey;
 import io.processhub.HubMessage;
+import io.processhub.MessagePause;
+import io.processhub.MessagePostponedException;
+import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.actuate.MessageOperations;
 import io.processhub.internal.actuate.OperatedHub;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
@@ -175,6 +180,62 @@ abstract class MessageContract {
         this.sender.awaitState(1L, 5L);
         this.receiver.assertState();
         assertThat(this.receiver.inbox()).containsExactly("COMPENSATED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void postponedMessageIsRolledBackAndCountsNoAttempt(boolean transactional) {
+        AtomicInteger runs = new AtomicInteger();
+        String script = script((a) -> {
+            a.add(runs.incrementAndGet());
+            if (runs.get() <= 4) {
+                throw new MessagePostponedException(Duration.ofSeconds(10));
+            }
+        });
+        HubMessage message = HubMessage.toChild(Accounts.Account.class, this.receiver.id(), (account) -> {
+            var _ = transactional ? account.transactional(script) : account.plain(script);
+        });
+        this.hub.send(transactional ? message.named("n") : message);
+        this.hub.send(deposit(6));
+        String waiting = "select 1 from PROCESSHUB_MESSAGE where receiver = ? and attempts = 0 and retry_at = ? and slot not like '%+run'";
+        for (int i = 0; i < 4; i++) {
+            await().until(() -> !this.cluster.jdbc()
+                .queryForList(waiting, this.receiver.id(), this.cluster.clock().millis() + 10_000)
+                .isEmpty());
+            this.cluster.clock().advance(Duration.ofSeconds(10));
+            this.cluster.kit()
+                .members()
+                .forEach((member) -> member.bean(LocalHub.class).messages().deliver(ChildKey.of(this.receiver.id())));
+        }
+        this.receiver.awaitState(5L, 6L);
+    }
+
+    @Test
+    void pausedGroupHoldsBackOnlyItsMessagesAndTheirSendersLaterOnes() throws Refused {
+        String group = "<b>Zoë " + this.receiver.id();
+        MessagePause pause = this.hub.pauseMessages(MessageSelector.ofGroup(group), Duration.ofSeconds(30));
+        this.cluster.kit()
+            .members()
+            .forEach((member) -> assertThat(member.hub().messagePauses()).containsExactly(pause));
+        LongStream.range(0, 5).forEach((i) -> this.hub.send(deposit(10 + i).inGroup(group)));
+        this.hub.send(deposit(15).inGroup("other"));
+        this.sender.call().plain(script((a) -> {
+            a.hub().send(deposit(1).inGroup("other"));
+            a.hub().send(deposit(2));
+            a.hub().send(deposit(16).inGroup(group));
+        }));
+        this.receiver.awaitState(1L, 2L);
+        MessageStore store = database().messages();
+        Lane lane = store.laneOf("durable", HubMessage.Priority.NORMAL, group);
+        List<MessageStore.InLane> rows = store.readLane(lane, -1, 10);
+        assertThat(store.readLane(lane, rows.get(1).position(), 3)).isEqualTo(rows.subList(2, 5));
+        assertThat(store.discardAll(
+                store.list(StoredMessage.Status.PENDING, null, 2, (message) -> message.lane().equals(lane)).messages(),
+                1))
+            .isEqualTo(2);
+        assertThat(store.readLane(lane, -1, 10)).hasSize(4);
+        this.cluster.clock().advance(Duration.ofSeconds(30));
+        this.receiver.awaitState(1L, 2L, 12L, 13L, 14L, 15L, 16L);
     }
 
     @Test

@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.processhub.MessagePause;
 import io.processhub.StateWatch;
 import io.processhub.sample.incident.Incident;
 import io.processhub.sample.incident.IncidentHistory;
 import io.processhub.sample.incident.Incidents;
+import io.processhub.sample.input.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.context.event.ContextClosedEvent;
@@ -29,6 +31,8 @@ final class IncidentController {
 
     /** Ends the streams of clients that have left unnoticed. A browser reconnects. */
     private static final Duration STREAM_TIMEOUT = Duration.ofMinutes(5);
+
+    private static final int MAX_SNOOZE_MINUTES = 24 * 60;
 
     private final Monitors monitors;
 
@@ -61,6 +65,17 @@ final class IncidentController {
         if (!incidents().acknowledge(Monitors.checked(id))) {
             throw Problems.notFound("Monitor '" + id + "' has no incident in progress");
         }
+    }
+
+    @PostMapping("/monitors/{id}/incident/snooze")
+    MessagePause snooze(@PathVariable String id, @RequestParam(defaultValue = "10") int minutes) {
+        if (minutes < 1 || minutes > MAX_SNOOZE_MINUTES) {
+            throw new InvalidInputException("minutes: " + minutes + " (expected: 1 to " + MAX_SNOOZE_MINUTES + ")");
+        }
+        if (incidents().find(Monitors.checked(id)).isEmpty()) {
+            throw Problems.notFound("Monitor '" + id + "' has had no incident");
+        }
+        return incidents().snooze(id, Duration.ofMinutes(minutes));
     }
 
     /**

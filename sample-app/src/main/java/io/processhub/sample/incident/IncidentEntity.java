@@ -85,6 +85,8 @@ class IncidentEntity implements IncidentApi {
         if (incident.status() == Status.OPEN) {
             this.hub.send(HubMessage.toEntity(IncidentApi.class, id, IncidentApi::escalate)
                 .named(ESCALATION)
+                .inGroup(id)
+                .withPriority(HubMessage.Priority.LOW)
                 .after(this.escalateAfter.multipliedBy(incident.escalations() + 1L)));
         }
         else {

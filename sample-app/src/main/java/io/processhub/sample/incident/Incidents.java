@@ -1,12 +1,15 @@
 package io.processhub.sample.incident;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 import io.processhub.ChildKey;
+import io.processhub.MessagePause;
+import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateWatch;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,11 @@ public final class Incidents {
 
     public boolean acknowledge(String monitor) {
         return this.hub.entity(IncidentApi.class, idOf(monitor)).acknowledge();
+    }
+
+    /** Pause the escalations of one monitor, which are its group of messages. */
+    public MessagePause snooze(String monitor, Duration duration) {
+        return this.hub.pauseMessages(MessageSelector.ofGroup(idOf(monitor)), duration);
     }
 
     /** Read the incident without activating its entity. */

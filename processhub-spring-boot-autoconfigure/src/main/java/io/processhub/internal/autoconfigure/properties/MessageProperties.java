@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
+import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.ReceiverSettings;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,8 @@ import org.springframework.util.unit.DataSize;
  * letter.
  * @param receivers Limits and retries of messages, keyed by the receiver's type or by a
  * name for several types. Each entry can have types, max-concurrent, max-per-second,
- * max-attempts, initial-backoff and max-backoff.
+ * max-concurrent-per-group, max-per-second-per-group, timeout, max-attempts,
+ * initial-backoff and max-backoff.
  */
 public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @DefaultValue("100000") int maxBacklog,
         @DefaultValue("20") int maxAttempts, @DefaultValue Map<String, Receiver> receivers) {
@@ -45,6 +47,12 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
      * @param maxConcurrent Maximum number of messages that run at once in the cluster.
      * @param maxPerSecond Maximum number of messages that start per second in the
      * cluster. May be a fraction.
+     * @param maxConcurrentPerGroup Maximum number of messages of one group that run at
+     * once in the cluster.
+     * @param maxPerSecondPerGroup Maximum number of messages of one group that start per
+     * second in the cluster. May be a fraction.
+     * @param timeout Time after which a running message is interrupted, which counts as a
+     * failed attempt.
      * @param maxAttempts Number of failed attempts after which a message becomes a dead
      * letter.
      * @param initialBackoff Delay before the first retry. It doubles with each failure.
@@ -53,19 +61,26 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
      * initial backoff if that is longer.
      */
     public record Receiver(@DefaultValue List<String> types, @Nullable Integer maxConcurrent,
-            @Nullable Double maxPerSecond, @Nullable Integer maxAttempts, @Nullable Duration initialBackoff,
-            @Nullable Duration maxBackoff) {
+            @Nullable Double maxPerSecond, @Nullable Integer maxConcurrentPerGroup,
+            @Nullable Double maxPerSecondPerGroup, @Nullable Duration timeout, @Nullable Integer maxAttempts,
+            @Nullable Duration initialBackoff, @Nullable Duration maxBackoff) {
 
         ReceiverSettings toSettings(String name, int defaultAttempts) {
             PropertyValidation.check(
-                    this.maxConcurrent == null || (this.maxConcurrent >= 1 && this.maxConcurrent <= 10_000),
-                    "max-concurrent", this.maxConcurrent, "1 to 10000");
-            PropertyValidation.check(
-                    this.maxPerSecond == null || (this.maxPerSecond >= 0.001 && this.maxPerSecond <= 10_000),
-                    "max-per-second", this.maxPerSecond, "0.001 to 10000");
+                    this.timeout == null || (this.timeout.toDays() <= 365 && this.timeout.toSeconds() >= 1), "timeout",
+                    this.timeout, "1s to 365d");
             return new ReceiverSettings(name, this.types.isEmpty() ? List.of(name) : List.copyOf(this.types),
-                    Objects.requireNonNullElse(this.maxConcurrent, 0),
-                    Objects.requireNonNullElse(this.maxPerSecond, 0.0), retries(defaultAttempts));
+                    allowance("", this.maxConcurrent, this.maxPerSecond),
+                    allowance("-per-group", this.maxConcurrentPerGroup, this.maxPerSecondPerGroup),
+                    retries(defaultAttempts), this.timeout);
+        }
+
+        private static Allowance allowance(String suffix, @Nullable Integer concurrent, @Nullable Double perSecond) {
+            PropertyValidation.check(concurrent == null || (concurrent >= 1 && concurrent <= 10_000),
+                    "max-concurrent" + suffix, concurrent, "1 to 10000");
+            PropertyValidation.check(perSecond == null || (perSecond >= 0.001 && perSecond <= 10_000),
+                    "max-per-second" + suffix, perSecond, "0.001 to 10000");
+            return new Allowance(Objects.requireNonNullElse(concurrent, 0), Objects.requireNonNullElse(perSecond, 0.0));
         }
 
         private ReceiverSettings.@Nullable Retries retries(int defaultAttempts) {

@@ -9,6 +9,7 @@ import com.hazelcast.nio.serialization.HazelcastSerializationException;
 import io.processhub.ChildError;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.protocol.VotingMessage;
@@ -43,7 +44,7 @@ final class TypeNumbers {
             List.of(EntityMessage.EntityStatus.class, EntityMessage.ListEntities.class,
                     EntityMessage.ManageEntities.class, EntityMessage.EntityRecords.class,
                     EntityMessage.EntityChanges.class),
-            100,
+            70, List.of(LimitMessage.Hints.class, LimitMessage.TurnOffer.class, LimitMessage.TurnReport.class), 100,
             List.of(ChildError.AlreadyExists.class, ChildError.Duplicate.class, ChildError.NotFound.class,
                     ChildError.UnknownType.class, ChildError.InvalidArgs.class, ChildError.TimedOut.class,
                     ChildError.Refused.class, ChildError.NoQuorum.class, ChildError.NotStored.class),

@@ -23,9 +23,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.HubMessage;
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.PauseStore;
 import io.processhub.internal.store.SharedRequests;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Status;
@@ -45,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * Each index serves one query, and no other index has that query's first column, so plans
  * do not depend on statistics. {@code inbox} is the receiver of a pending message,
  * {@code retry_inbox} that of a message awaiting a retry, and {@code queue} is the hub
- * and the status. No query uses the columns {@code poll_queue} and {@code poll_at}.
+ * and the status. {@code poll_queue} is the {@link Lane} of a pending message, and
+ * {@code poll_at} its position there.
  * <p>
  * Two kinds of rows are in no inbox and have queues of their own, until they are purged.
  * A {@code STARTED} row holds the name of a running copy, and shows that no sender has
@@ -56,7 +60,7 @@ final class JdbcMessageStore implements MessageStore {
 
     private static final List<String> COLUMNS = List.of("slot", "id", "sender", "receiver", "method", "args",
             "compensation", "context", "sent_at", "due_at", "status", "attempts", "last_error", "hub_id", "queue",
-            "ready_at", "inbox", "poll_at", "retry_inbox", "retry_at");
+            "ready_at", "inbox", "poll_at", "retry_inbox", "retry_at", "poll_queue");
 
     private static final List<String> COLUMNS_AND_SEQUENCE = Stream.concat(COLUMNS.stream(), Stream.of("seq")).toList();
 
@@ -82,6 +86,8 @@ final class JdbcMessageStore implements MessageStore {
     private final String startedQueue;
 
     private final String discardedQueue;
+
+    private final JdbcPauseStore pauses;
 
     private final Map<Integer, SharedRequests<InboxRead, Map<String, List<StoredMessage>>>> inboxReads = new ConcurrentHashMap<>();
 
@@ -118,9 +124,10 @@ final class JdbcMessageStore implements MessageStore {
         this.table = table;
         this.hubId = hubId;
         this.select = "select seq, " + String.join(", ", COLUMNS.subList(0, COLUMNS.indexOf("hub_id")))
-                + ", ready_at from " + table;
+                + ", ready_at, poll_queue from " + table;
         this.startedQueue = TextDigest.hex(hubId, STARTED);
         this.discardedQueue = TextDigest.hex(hubId, "DISCARDED");
+        this.pauses = new JdbcPauseStore(executor, table, hubId, TextDigest.hex(hubId, "PAUSE"));
         for (Status status : Status.values()) {
             this.queues.put(status, TextDigest.hex(hubId, status.name()));
         }
@@ -142,6 +149,16 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public String slotOf(ChildKey receiver, String name) {
         return TextDigest.hex(inbox(receiver), name);
+    }
+
+    @Override
+    public Lane laneOf(String type, HubMessage.Priority priority, @Nullable String group) {
+        return Lane.of(this.hubId, type, priority, group);
+    }
+
+    @Override
+    public PauseStore pauses() {
+        return this.pauses;
     }
 
     /**
@@ -255,7 +272,12 @@ final class JdbcMessageStore implements MessageStore {
                 message.call().method(), message.call().args(), Sql.nullable(message.compensation(), Types.VARCHAR),
                 Sql.escapable(message.context()), message.sentAt(), message.dueAt(), message.status().name(),
                 message.attempts(), text(message.error()), this.hubId, queue(message.status()), message.readyAt(),
-                text(pending ? inbox(message.receiver()) : null), message.readyAt(), text(null), 0L);
+                text(pending ? inbox(message.receiver()) : null), Lane.position(message.readyAt(), message.id()),
+                text(null), 0L, pending ? lane(message) : text(null));
+    }
+
+    private static Object lane(StoredMessage message) {
+        return text(message.lane().equals(Lane.NONE) ? null : message.lane().value());
     }
 
     /**
@@ -269,7 +291,8 @@ final class JdbcMessageStore implements MessageStore {
         return new StoredMessage(row.getString("slot"), row.getString("id"), row.getString("sender"),
                 new StoredMessage.Invocation(row.getString("receiver"), row.getString("method"), row.getString("args")),
                 row.getString("compensation"), row.getString("context"), row.getLong("sent_at"), row.getLong("due_at"),
-                Status.valueOf(row.getString("status")), row.getInt("attempts"), row.getString("last_error"));
+                Status.valueOf(row.getString("status")), row.getInt("attempts"), row.getString("last_error"),
+                Lane.parse(row.getString("poll_queue")));
     }
 
     /** Delete the pending messages that a child has sent to itself. */
@@ -282,13 +305,14 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     /**
-     * Delete some compensated and discarded messages from before a time, and some names
-     * whose running copy no longer exists. Return whether more may remain.
+     * Delete some compensated and discarded messages and ended pauses from before a time,
+     * and some names whose running copy no longer exists. Return whether more may remain.
      */
     boolean purge(SqlSession session, long before) throws SQLException {
         String expired = "queue = ? and ready_at < ?";
         int compensated = purge(session, new Sql(expired, queue(Status.COMPENSATED), before));
         int discarded = purge(session, new Sql(expired, this.discardedQueue, before));
+        int paused = purge(session, new Sql(expired, this.pauses.queue(), before));
         // Behind a long snapshot, each purge would visit all names that it has deleted.
         boolean waits = longSnapshot() != null && Time.nanos() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
         int names = waits ? 0
@@ -299,7 +323,7 @@ final class JdbcMessageStore implements MessageStore {
         if (!waits && names < PURGE_SIZE) {
             this.namesPurgedAt = Time.nanos();
         }
-        return compensated == PURGE_SIZE || discarded == PURGE_SIZE || names == PURGE_SIZE;
+        return compensated == PURGE_SIZE || discarded == PURGE_SIZE || paused == PURGE_SIZE || names == PURGE_SIZE;
     }
 
     private int purge(SqlSession session, Sql condition) throws SQLException {
@@ -348,8 +372,8 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public @Nullable StoredMessage find(String slot) {
-        return query(new Sql(this.select + " where slot = ? and hub_id = ? and queue not in (?, ?)", slot, this.hubId,
-                this.startedQueue, this.discardedQueue), JdbcMessageStore::read)
+        return query(new Sql(this.select + " where slot = ? and hub_id = ? and queue not in (?, ?, ?)", slot,
+                this.hubId, this.startedQueue, this.discardedQueue, this.pauses.queue()), JdbcMessageStore::read)
             .stream()
             .findFirst()
             .orElse(null);
@@ -400,9 +424,8 @@ final class JdbcMessageStore implements MessageStore {
                     copies.getLast().add(Objects.requireNonNull(sequences.get(RowState.pending(message))));
                 }
                 session.update(session.dialect().upsert(this.table, COLUMNS_AND_SEQUENCE, copies));
-                session.update(new Sql(
-                        "update " + session.dialect().byPrimaryKey(this.table)
-                                + " set status = ?, queue = ?, inbox = null, retry_inbox = null where ",
+                session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table)
+                        + " set status = ?, queue = ?, inbox = null, retry_inbox = null, poll_queue = null where ",
                         STARTED, this.startedQueue)
                     .in("slot", part.stream().map(StoredMessage::slot).toList()));
             }
@@ -417,11 +440,26 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public boolean discard(StoredMessage message, long now) {
-        return this.executor.execute((session) -> session.update(new Sql("update " + this.table
-                + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, args = '', context = '', compensation = null,"
-                + " last_error = null where slot = ? and id = ?", this.discardedQueue, now, message.slot(),
-                message.id())
-            .add(andInInbox()))) == 1;
+        return this.executor.execute((session) -> session.update(
+                discard(session, now).add("slot = ? and id = ?", message.slot(), message.id()).add(andInInbox()))) == 1;
+    }
+
+    @Override
+    public int discardAll(List<StoredMessage> messages, long now) {
+        return this.executor.inTransaction((session) -> {
+            Set<RowState> locked = lock(session, messages.stream().map(RowState::pending).toList(), andInInbox())
+                .keySet();
+            for (List<RowState> part : session.split(locked, (_) -> 0)) {
+                session.update(discard(session, now).in("slot", part.stream().map(RowState::slot).toList()));
+            }
+            return locked.size();
+        });
+    }
+
+    private Sql discard(SqlSession session, long now) {
+        return new Sql("update " + session.dialect().byPrimaryKey(this.table)
+                + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null, args = '', context = '',"
+                + " compensation = null, last_error = null where ", this.discardedQueue, now);
     }
 
     @Override
@@ -450,6 +488,71 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
+    public List<StoredMessage> nextFrom(ChildKey receiver, String sender, long now, int limit) {
+        String inbox = inbox(receiver);
+        return this.executor.execute((session) -> {
+            String page = "(" + this.select
+                    + " where inbox = ? and due_at between ? and ? and sender = ? order by inbox, due_at, seq"
+                    + session.dialect().limit(limit) + ")";
+            return query(session, new Sql(page + " union all " + page, inbox, 0L, 0L, sender, inbox, 1L, now, sender),
+                    (row) -> Map.entry(row.getLong("seq"), read(row)));
+        }).stream().sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).toList();
+    }
+
+    @Override
+    public @Nullable String firstSender(ChildKey receiver, Lane lane, List<String> except, long now) {
+        // With a plain condition on the lane, the database might scan the lane's index.
+        Sql sql = new Sql(
+                "select sender from " + this.table + " where inbox = ? and due_at <= ? and coalesce(poll_queue, '') ",
+                inbox(receiver), now)
+            .add(lane.equals(Lane.NONE) ? new Sql("< ?", String.valueOf(Lane.FIRST_LETTER))
+                    : new Sql("= ?", lane.value()))
+            .add(" and sender not in (select sender from " + this.table + " where retry_inbox = ? and retry_at > ?)",
+                    inbox(receiver), now);
+        except.forEach((sender) -> sql.add(" and sender <> ?", sender));
+        return this.executor
+            .execute((session) -> query(session,
+                    new Sql("").add(sql).add(" order by inbox, due_at, seq" + session.dialect().limit(1)),
+                    (row) -> row.getString(1)))
+            .stream()
+            .findFirst()
+            .orElse(null);
+    }
+
+    @Override
+    public List<Lane> lanesOf(ChildKey receiver, long now) {
+        return query(
+                new Sql("select coalesce(poll_queue, '') as lane, min(seq) from " + this.table
+                        + " where inbox = ? and due_at <= ? group by lane", inbox(receiver), now),
+                (row) -> Map.entry(row.getLong(2), Lane.parse(row.getString(1))))
+            .stream()
+            .sorted(Map.Entry.comparingByKey())
+            .map(Map.Entry::getValue)
+            .distinct()
+            .toList();
+    }
+
+    @Override
+    public List<InLane> readLane(Lane lane, long after, int limit) {
+        return readLane("select receiver, poll_at from " + this.table, lane, after, limit,
+                (row) -> new InLane(ChildKey.of(row.getString(1)), row.getLong(2)));
+    }
+
+    @Override
+    public @Nullable StoredMessage findIn(Lane lane) {
+        return readLane(this.select, lane, -1, 1, JdbcMessageStore::read).stream().findFirst().orElse(null);
+    }
+
+    /**
+     * An earlier version leaves the lane in the rows that it removes from their inboxes.
+     */
+    private <T> List<T> readLane(String from, Lane lane, long after, int limit, SqlSession.RowReader<T> reader) {
+        return this.executor.execute((session) -> query(session, new Sql(from
+                + " where poll_queue = ? and poll_at > ? and coalesce(inbox, '') <> '' order by poll_queue, poll_at"
+                + session.dialect().limit(limit), lane.value(), after), reader));
+    }
+
+    @Override
     public int countDue(ChildKey receiver, long now, int limit) {
         return this.executor.execute((session) -> {
             String rows = "(select 1 as one from " + this.table + " where inbox = %s and %s"
@@ -463,8 +566,9 @@ final class JdbcMessageStore implements MessageStore {
     @Override
     public void retryAt(StoredMessage message, long time, int attempts, String error) {
         Sql update = new Sql(
-                "update " + this.table + " set retry_inbox = ?, retry_at = ?, attempts = ?, last_error = ?",
-                inbox(message.receiver()), time, attempts, text(error));
+                "update " + this.table
+                        + " set retry_inbox = ?, retry_at = ?, poll_at = ?, attempts = ?, last_error = ?",
+                inbox(message.receiver()), time, Lane.position(time, message.id()), attempts, text(error));
         Sql record = new Sql("").add(update)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
             .add(andInInbox());
@@ -480,8 +584,8 @@ final class JdbcMessageStore implements MessageStore {
             }
             if (!lock(session, List.of(name), new Sql("")).isEmpty()) {
                 session.update(new Sql("").add(update)
-                    .add(", status = 'PENDING', queue = ?, inbox = ? where slot = ?", queue(Status.PENDING),
-                            inbox(message.receiver()), name.slot()));
+                    .add(", status = 'PENDING', queue = ?, inbox = ?, poll_queue = ? where slot = ?",
+                            queue(Status.PENDING), inbox(message.receiver()), lane(message), name.slot()));
             }
             return readRows(session, List.of(message)).contains(name) ? 0
                     : session.update(delete(session, List.of(message.slot())));
@@ -494,10 +598,11 @@ final class JdbcMessageStore implements MessageStore {
             long start = after.equals(Due.START) ? queries(session).startOf(session, queue(Status.PENDING), now)
                     : after.readyAt();
             return query(session,
-                    new Sql("select receiver, ready_at, seq, retry_at from " + this.table
+                    new Sql("select receiver, ready_at, seq, retry_at, poll_queue from " + this.table
                             + " where queue = ? and ready_at <= ?", queue(Status.PENDING), now)
                         .add(pageAfter(session, start, after.sequence(), limit)),
-                    (row) -> new Due(ChildKey.of(row.getString(1)), row.getLong(2), row.getLong(3), row.getLong(4)));
+                    (row) -> new Due(ChildKey.of(row.getString(1)), row.getLong(2), row.getLong(3), row.getLong(4),
+                            Lane.parse(row.getString(5))));
         });
     }
 

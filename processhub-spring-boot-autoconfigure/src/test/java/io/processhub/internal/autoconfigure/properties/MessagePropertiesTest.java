@@ -3,6 +3,7 @@ package io.processhub.internal.autoconfigure.properties;
 import java.util.List;
 import java.util.Map;
 
+import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.state.ReceiverSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -34,8 +35,8 @@ class MessagePropertiesTest {
         MessageProperties properties = Binder.get(environment("PROCESSHUB_MESSAGES_RECEIVERS_SMSOUT_MAXCONCURRENT"))
             .bindOrCreate("processhub.messages", MessageProperties.class);
 
-        assertThat(properties.toSettings().forTypes(List.of("sms-out")).receivers())
-            .containsExactly(new ReceiverSettings("sms-out", List.of("sms-out"), 1, 0, null));
+        assertThat(properties.toSettings().forTypes(List.of("sms-out")).receivers()).containsExactly(
+                new ReceiverSettings("sms-out", List.of("sms-out"), new Allowance(1, 0), Allowance.ANY, null, null));
         assertThat(output).doesNotContain("may have no effect");
     }
 

@@ -26,6 +26,7 @@ import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateEnvelope;
@@ -170,7 +171,11 @@ class MillionRowsTest {
         operations.put("find the types", () -> store.catalog().findTypes((_) -> true));
         operations.put("read an inbox", () -> store.messages().next(ChildKey.of("r"), 1_500_000, 20));
         operations.put("poll due messages", () -> store.messages()
-            .findDue(1_500_000, new MessageStore.Due(ChildKey.of("r"), 1_200_000, 0, 0), 500));
+            .findDue(1_500_000, new MessageStore.Due(ChildKey.of("r"), 1_200_000, 0, 0, Lane.NONE), 500));
+        operations.put("read a lane and the pauses", () -> {
+            store.messages().readLane(new Lane(TextDigest.hex("hub", "PENDING")), 1_200_000, 65);
+            store.messages().pauses().fingerprint(1);
+        });
         operations.put("look up and purge keys", () -> {
             store.findKeys(List.of(new TransactionalStore.KeyId(ChildKey.of("k"), new UUID(1, 1))));
             store.purgeExpired();

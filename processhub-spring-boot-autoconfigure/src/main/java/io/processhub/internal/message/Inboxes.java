@@ -1,0 +1,129 @@
+package io.processhub.internal.message;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StoredMessage;
+
+/**
+ * Selects a receiver's next messages. A sender's messages keep their order, so one that
+ * is paused holds back that sender's later ones, and one in another lane goes first.
+ * Usually the beginning of the inbox has what is wanted, and one shared query suffices.
+ * Methods block. Thread-safe.
+ */
+record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<ChildKey, String> types,
+        MessagePauses pauses) {
+
+    /**
+     * The first page of an inbox is small, because many are read at once and the size of
+     * their messages is unknown.
+     */
+    static final int SMALL_PAGE = 2;
+
+    /**
+     * How many senders of a lane are tried if each has an earlier message that is paused.
+     */
+    private static final int MAX_SENDERS = 100;
+
+    /** Messages in the order of their delivery, and whether others may be due. */
+    record Page(List<StoredMessage> messages, boolean more, long readAt) {
+    }
+
+    MessageStore store() {
+        return this.stores.get();
+    }
+
+    long now() {
+        return this.clock.millis();
+    }
+
+    String typeOf(ChildKey receiver) {
+        return this.types.apply(receiver);
+    }
+
+    /** Return the first messages, whether or not they are paused. */
+    List<StoredMessage> read(ChildKey receiver, int limit) {
+        return DeliveryRules.order(store().next(receiver, now(), limit), limit);
+    }
+
+    /** Return the next messages that are not paused. */
+    Page next(ChildKey receiver, int limit) {
+        long now = now();
+        List<StoredMessage> first = read(receiver, limit);
+        List<StoredMessage> open = withoutPaused(first);
+        if (!open.isEmpty() || first.size() < limit || this.pauses.holds(new Flow(typeOf(receiver), Lane.NONE))) {
+            return new Page(open, !open.isEmpty() && first.size() == limit, now);
+        }
+        for (Lane lane : store().lanesOf(receiver, now)) {
+            open = this.pauses.holds(new Flow(typeOf(receiver), lane)) ? List.of() : search(receiver, lane, limit);
+            if (!open.isEmpty()) {
+                break;
+            }
+        }
+        return new Page(open, !open.isEmpty(), now);
+    }
+
+    /** Return the one message that a turn of a lane executes, if there is one. */
+    Page nextIn(ChildKey receiver, Lane lane) {
+        long now = now();
+        List<StoredMessage> first = read(receiver, SMALL_PAGE);
+        List<StoredMessage> open = withoutPaused(first);
+        for (StoredMessage wanted : open) {
+            if (wanted.lane().equals(lane)) {
+                return new Page(
+                        open.stream().filter((message) -> message.sender().equals(wanted.sender())).limit(1).toList(),
+                        first.size() > 1, now);
+            }
+        }
+        boolean hopeless = first.size() < SMALL_PAGE || this.pauses.holds(new Flow(typeOf(receiver), lane));
+        return new Page(hopeless ? List.of() : search(receiver, lane, 1), true, now);
+    }
+
+    /**
+     * Return the next messages of the first sender that has one in a lane and may
+     * continue.
+     */
+    private List<StoredMessage> search(ChildKey receiver, Lane lane, int limit) {
+        List<String> blocked = new ArrayList<>();
+        while (blocked.size() < MAX_SENDERS) {
+            String sender = store().firstSender(receiver, lane, blocked, now());
+            if (sender == null) {
+                break;
+            }
+            List<StoredMessage> open = withoutPaused(
+                    DeliveryRules.order(store().nextFrom(receiver, sender, now(), limit), limit));
+            if (!open.isEmpty()) {
+                return open;
+            }
+            blocked.add(sender);
+        }
+        return List.of();
+    }
+
+    private List<StoredMessage> withoutPaused(List<StoredMessage> page) {
+        Set<String> blocked = new HashSet<>();
+        List<StoredMessage> open = new ArrayList<>();
+        for (StoredMessage message : page) {
+            if (blocked.contains(message.sender()) || isPaused(message)) {
+                blocked.add(message.sender());
+            }
+            else {
+                open.add(message);
+            }
+        }
+        return open;
+    }
+
+    boolean isPaused(StoredMessage message) {
+        return this.pauses.holds(typeOf(message.receiver()), message);
+    }
+
+}

@@ -1,0 +1,281 @@
+package io.processhub.internal.message;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+
+import io.processhub.ChildKey;
+import io.processhub.MemberId;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.protocol.LimitMessage;
+import io.processhub.internal.protocol.LimitMessage.Limit;
+import io.processhub.internal.protocol.LimitMessage.TurnState;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.time.Time;
+import org.slf4j.Logger;
+
+/**
+ * Executes the decisions of one limit's {@link FairQueue}: it reads lanes, and offers
+ * turns to the receivers' members. It serves one {@link ClusterLimits}, and is replaced
+ * when that changes. Thread-safe; only its own thread blocks.
+ */
+final class LimitDispatcher {
+
+    private static final Logger log = EscapingLogger.of(LimitDispatcher.class);
+
+    /** A member confirms an offer at once. */
+    private static final Duration UNCONFIRMED = Duration.ofMillis(500);
+
+    /** How long an overloaded member is passed over, unless one of its turns ends. */
+    private static final Duration OVERLOAD = Duration.ofMillis(50);
+
+    /** A member reports each of its turns every second. */
+    private static final Duration SILENCE = Duration.ofSeconds(3);
+
+    private static final long RETRY = Duration.ofMillis(500).toNanos();
+
+    /** A report for an earlier dispatcher must not match a turn of this one. */
+    private final AtomicLong numbers = new AtomicLong(ThreadLocalRandom.current().nextLong());
+
+    private final Limit limit;
+
+    private final ClusterLimits cluster;
+
+    private final Members members;
+
+    private final Inboxes inboxes;
+
+    private final FairQueue queue;
+
+    private final Map<Long, OpenTurn> turns = new HashMap<>();
+
+    /**
+     * Until when each silent or overloaded member gets no offers, so that it delays no
+     * other.
+     */
+    private final Map<MemberId, Long> unavailable = new HashMap<>();
+
+    private long nextExpiry = Time.nanos();
+
+    private final Semaphore events = new Semaphore(0);
+
+    private final LogThrottle warnings = new LogThrottle(log);
+
+    private boolean running;
+
+    private volatile boolean closed;
+
+    private record OpenTurn(ChildKey receiver, MemberId member, long deadline) {
+    }
+
+    LimitDispatcher(Limit limit, ClusterLimits cluster, Members members, Inboxes inboxes) {
+        this.limit = limit;
+        this.cluster = cluster;
+        this.members = members;
+        this.inboxes = inboxes;
+        this.queue = new FairQueue(limit, FairQueue.MAX_LANES, Time.nanos());
+    }
+
+    void hint(LimitMessage.Hint hint) {
+        Flow flow = new Flow(hint.type(), Lane.parse(hint.lane()));
+        ChildKey receiver = hint.receiver();
+        long millis = this.inboxes.now();
+        synchronized (this) {
+            if (receiver != null) {
+                this.queue.found(flow, hint.time(), receiver, true, Time.nanos(), millis);
+            }
+            else {
+                this.queue.written(flow, hint.time(), Time.nanos(), millis);
+            }
+            wake();
+        }
+    }
+
+    /**
+     * Record messages that polling has found, in random order, because only some may be
+     * retried.
+     */
+    void found(List<MessageStore.Due> page) {
+        List<MessageStore.Due> shuffled = new ArrayList<>(page);
+        Collections.shuffle(shuffled, ThreadLocalRandom.current());
+        long millis = this.inboxes.now();
+        synchronized (this) {
+            long now = Time.nanos();
+            for (MessageStore.Due due : shuffled) {
+                this.queue.found(new Flow(this.inboxes.typeOf(due.receiver()), due.lane()),
+                        Math.max(due.readyAt(), due.retryAt()), due.receiver(), false, now, millis);
+            }
+            wake();
+        }
+    }
+
+    void report(LimitMessage.TurnReport report) {
+        long millis = this.inboxes.now();
+        synchronized (this) {
+            if (report.state() == TurnState.OVERLOADED) {
+                this.unavailable.put(report.member(), Time.after(OVERLOAD));
+            }
+            else {
+                this.unavailable.remove(report.member());
+            }
+            OpenTurn turn = this.turns.remove(report.turn());
+            if (turn != null) {
+                if (!report.state().hasEnded()) {
+                    this.turns.put(report.turn(), new OpenTurn(turn.receiver(), turn.member(), Time.after(SILENCE)));
+                }
+                this.queue.report(turn.receiver(), report.state(), Time.nanos(), millis);
+                wake();
+            }
+        }
+    }
+
+    private void wake() {
+        this.events.release();
+        if (!this.running && !this.closed) {
+            Threads.virtual("processhub-dispatcher").start(this::run);
+            this.running = true;
+        }
+    }
+
+    void close() {
+        this.closed = true;
+        this.events.release();
+    }
+
+    private void run() {
+        try {
+            while (continues()) {
+                this.events.drainPermits();
+                var _ = this.events.tryAcquire(stepOrReport(), TimeUnit.NANOSECONDS);
+            }
+        }
+        catch (InterruptedException ex) {
+            // Not expected: the hub never interrupts this thread.
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized boolean continues() {
+        this.running = !this.closed && !this.queue.isEmpty();
+        return this.running;
+    }
+
+    private synchronized boolean hasDueMessages() {
+        return this.queue.hasDueMessages();
+    }
+
+    private long stepOrReport() {
+        try {
+            return this.members.ready().getAsBoolean() ? step() : RETRY;
+        }
+        catch (RuntimeException | Error ex) {
+            if (!this.closed) {
+                this.warnings.warn("", "Failed to read the messages under the limit '{}'; will retry: {}",
+                        this.limit.name(), FailureText.withRoot(ex));
+            }
+            // Events must not shorten the delay.
+            LockSupport.parkNanos(RETRY);
+            return 0;
+        }
+    }
+
+    /** Execute one step, and return the nanoseconds until the next one. */
+    private long step() {
+        // The members check the pauses again, so an idle queue need not read them.
+        PauseSet pauses = hasDueMessages() ? this.inboxes.pauses().current() : this.inboxes.pauses().known();
+        long millis = this.inboxes.now();
+        if (hasDueMessages()
+                && this.limit.types().stream().allMatch((type) -> pauses.holds(type, this.limit.name(), "", millis))) {
+            return RETRY / 2;
+        }
+        FairQueue.Step step;
+        long recheck;
+        synchronized (this) {
+            expire(millis);
+            recheck = !this.unavailable.isEmpty() ? OVERLOAD.toNanos()
+                    : !this.turns.isEmpty() ? UNCONFIRMED.toNanos() / 2 : Long.MAX_VALUE;
+            step = this.unavailable.keySet().containsAll(this.cluster.members()) ? new FairQueue.Wait(recheck)
+                    : this.queue.next(
+                            (flow) -> pauses.holds(flow.type(), this.limit.name(), flow.lane().groupKey(), millis),
+                            (receiver) -> !this.unavailable.isEmpty()
+                                    && this.unavailable.containsKey(this.members.responsible().apply(receiver)),
+                            Time.nanos(), millis);
+        }
+        switch (step) {
+            case FairQueue.Read read -> read(read);
+            case FairQueue.Offer offer -> offer(offer);
+            case FairQueue.Wait(long nanos) -> {
+                return Math.min(nanos, recheck);
+            }
+        }
+        return 0;
+    }
+
+    /**
+     * End the turns of silent members. Their permits still count, and a later offer joins
+     * them.
+     */
+    private void expire(long millis) {
+        this.unavailable.values().removeIf(Time::hasPassed);
+        if (Time.hasPassed(this.nextExpiry)) {
+            this.nextExpiry = Time.after(Job.TICK);
+            for (var all = this.turns.values().iterator(); all.hasNext();) {
+                OpenTurn turn = all.next();
+                if (Time.hasPassed(turn.deadline())) {
+                    all.remove();
+                    this.unavailable.put(turn.member(), Time.after(SILENCE));
+                    this.queue.report(turn.receiver(), TurnState.OVERLOADED, Time.nanos(), millis);
+                }
+            }
+        }
+    }
+
+    private void read(FairQueue.Read read) {
+        List<MessageStore.InLane> rows = null;
+        try {
+            rows = this.inboxes.store().readLane(read.flow().lane(), read.after(), read.limit());
+        }
+        finally {
+            synchronized (this) {
+                this.queue.read(read, rows, (receiver) -> this.inboxes.typeOf(receiver).equals(read.flow().type()),
+                        Time.nanos());
+            }
+        }
+    }
+
+    private void offer(FairQueue.Offer offer) {
+        long number = this.numbers.incrementAndGet();
+        long millis = this.inboxes.now();
+        MemberId holder = this.members.responsible().apply(offer.receiver());
+        String node = this.cluster.nodes().get(holder);
+        synchronized (this) {
+            if (holder == null || node == null) {
+                // A member of an earlier version polls for its own receivers. Any other
+                // holder is lost, and will be replaced.
+                boolean earlier = this.cluster.members().contains(holder);
+                this.queue.report(offer.receiver(), earlier ? TurnState.EMPTY : TurnState.LATER, Time.nanos(), millis);
+                return;
+            }
+            this.turns.put(number, new OpenTurn(offer.receiver(), holder, Time.after(UNCONFIRMED)));
+        }
+        this.members.cluster()
+            .send(node,
+                    new LimitMessage.TurnOffer(Objects.requireNonNull(this.cluster.nodes().get(this.members.self())),
+                            number, offer.receiver(), offer.flow().lane().value()));
+    }
+
+}

@@ -1,0 +1,248 @@
+package io.processhub.internal.message;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.processhub.ChildKey;
+import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.mailbox.MessageAttempt;
+import io.processhub.internal.protocol.Allowance;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.LimitMessage;
+import io.processhub.internal.protocol.LimitMessage.Limit;
+import io.processhub.internal.protocol.LimitMessage.TurnState;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.time.Time;
+
+/**
+ * Executes the turns that a {@link LimitDispatcher} offers to this member's receivers,
+ * one message each. This member takes the permits itself, so the limits also hold while
+ * the dispatcher changes, or beside a member of an earlier version. Thread-safe; never
+ * blocks.
+ */
+final class LimitedTurns {
+
+    /** After this time without a permit, the dispatcher decides again who is next. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
+
+    /** Polling finds the messages of any further receivers. */
+    private static final int MAX_PASSED_OVER = 20_000;
+
+    private final MessageDelivery delivery;
+
+    private final Members members;
+
+    private final Receivers receivers;
+
+    private final Permits permits;
+
+    private final Map<ChildKey, LimitedTurn> turns = new HashMap<>();
+
+    /**
+     * The receivers whose messages could not begin, so that their lanes' cursors have
+     * passed them.
+     */
+    private final Set<ChildKey> passedOver = ConcurrentHashMap.newKeySet();
+
+    private final Job job = Job.onDemand(Duration.ofSeconds(1), "report the running limited messages",
+            this::repeatReports);
+
+    LimitedTurns(MessageDelivery delivery, Members members, Receivers receivers) {
+        this.delivery = delivery;
+        this.members = members;
+        this.receivers = receivers;
+        this.permits = new Permits(members);
+    }
+
+    Job job() {
+        return this.job;
+    }
+
+    void close() {
+        this.permits.close();
+    }
+
+    /**
+     * Begin a turn. If the receiver has one already, report that one to the new
+     * dispatcher.
+     */
+    void receive(LimitMessage.TurnOffer offer) {
+        boolean overloaded = this.members.leaving().getAsBoolean()
+                || this.members.connections().isShareExhausted(this.receivers.types().apply(offer.receiver()));
+        synchronized (this) {
+            LimitedTurn known = this.turns.get(offer.receiver());
+            if (known != null) {
+                known.offer = offer;
+                known.taken = true;
+                known.report();
+                return;
+            }
+            LimitedTurn turn = new LimitedTurn(offer);
+            if (overloaded) {
+                turn.change(TurnState.OVERLOADED);
+                return;
+            }
+            Threads.virtual("processhub-inbox").start(turn::run);
+            this.turns.put(offer.receiver(), turn);
+            turn.report();
+        }
+        this.job.wake();
+    }
+
+    private synchronized boolean repeatReports() {
+        this.turns.values().forEach(LimitedTurn::report);
+        return !this.turns.isEmpty();
+    }
+
+    private final class LimitedTurn implements Turn {
+
+        private final ChildKey receiver;
+
+        private final Lane lane;
+
+        private final List<Permits.Permit> held = new ArrayList<>(2);
+
+        private LimitMessage.TurnOffer offer;
+
+        /** Whether another offer has taken over this turn, and so has not been served. */
+        private boolean taken;
+
+        private TurnState state = TurnState.WAITING;
+
+        private String group = "";
+
+        LimitedTurn(LimitMessage.TurnOffer offer) {
+            this.offer = offer;
+            this.receiver = offer.receiver();
+            this.lane = Lane.parse(offer.lane());
+        }
+
+        void report() {
+            LimitedTurns.this.members.cluster()
+                .send(this.offer.replyTo(),
+                        new LimitMessage.TurnReport(LimitedTurns.this.members.self(), this.offer.turn(), this.state));
+        }
+
+        private void change(TurnState next) {
+            synchronized (LimitedTurns.this) {
+                this.state = (this.taken && (next == TurnState.DONE || next == TurnState.EMPTY)) ? TurnState.MORE
+                        : next;
+                if (next.hasEnded()) {
+                    LimitedTurns.this.turns.remove(this.receiver);
+                }
+                report();
+            }
+        }
+
+        void run() {
+            Set<ChildKey> executing = LimitedTurns.this.delivery.executing();
+            if (!executing.add(this.receiver)) {
+                change(TurnState.LATER);
+                return;
+            }
+            TurnState result = TurnState.LATER;
+            try {
+                result = attempt(LimitedTurns.this.delivery, LimitedTurns.this.receivers);
+            }
+            catch (RuntimeException | Error ex) {
+                LimitedTurns.this.delivery.attempts().report(this.receiver, ex);
+            }
+            finally {
+                executing.remove(this.receiver);
+                this.held.forEach(Permits.Permit::close);
+                change(result);
+            }
+        }
+
+        private TurnState attempt(MessageDelivery delivery, Receivers receivers) {
+            String type = receivers.types().apply(this.receiver);
+            Limit limit = delivery.limits().of(type);
+            if (limit == null || !receivers.isLocal(this.receiver)
+                    || delivery.pauses().holds(new Flow(type, this.lane))) {
+                return TurnState.LATER;
+            }
+            if (receivers.undefined().test(this.receiver)
+                    || !EntityKeys.isEntity(this.receiver) && receivers.mailboxes().apply(this.receiver) == null) {
+                // An ordinary turn records the cause, or waits for the child.
+                delivery.queue().addToBacklog(this.receiver);
+                return TurnState.EMPTY;
+            }
+            Inboxes.Page page = delivery.inboxes().nextIn(this.receiver, this.lane);
+            Set<ChildKey> passed = LimitedTurns.this.passedOver;
+            if (page.messages().isEmpty()) {
+                if (passed.size() >= MAX_PASSED_OVER) {
+                    passed.clear();
+                }
+                passed.add(this.receiver);
+                return TurnState.EMPTY;
+            }
+            StoredMessage message = page.messages().getFirst();
+            this.group = MessageEncoder.groupKeyOf(message);
+            long deadline = Time.after(MAX_WAIT);
+            if (!this.group.isEmpty() && limit.perGroup().isLimited()
+                    && !acquire(limit, this.group, limit.perGroup(), deadline)
+                    || !acquire(limit, "", limit.total(), deadline)) {
+                return TurnState.LATER;
+            }
+            change(TurnState.RUNNING);
+            ChildMailbox mailbox = receivers.open(this.receiver);
+            if (mailbox == null && !receivers.isLocal(this.receiver)) {
+                // Without ranges, the entity may have been activated on another member.
+                offerAgain(type, List.of(this.lane));
+                return TurnState.EMPTY;
+            }
+            if (mailbox == null) {
+                delivery.queue().addToBacklog(this.receiver);
+                return TurnState.LATER;
+            }
+            MessageAttempts.Attempted result = delivery.attempts().execute(mailbox, message, page.readAt(), this);
+            if (result.outcome().verdict() == MessageAttempt.Verdict.INTERRUPTED) {
+                return TurnState.LATER;
+            }
+            if (delivery.attempts().settle(result.message(), result.outcome()) && passed.remove(this.receiver)) {
+                offerAgain(type, delivery.inboxes().store().lanesOf(this.receiver, delivery.now()));
+            }
+            return page.more() ? TurnState.MORE : TurnState.DONE;
+        }
+
+        private void offerAgain(String type, List<Lane> lanes) {
+            lanes.forEach((each) -> LimitedTurns.this.delivery.limits()
+                .hint(new LimitMessage.Hint(type, each.value(), 0, this.receiver)));
+        }
+
+        private boolean acquire(Limit limit, String groupKey, Allowance allowance, long deadline) {
+            Permits.Permit permit = LimitedTurns.this.permits.acquire(limit.name(), groupKey, allowance, deadline);
+            return permit != null && this.held.add(permit);
+        }
+
+        @Override
+        public boolean hasPermit() {
+            return true;
+        }
+
+        @Override
+        public List<StoredMessage> substitutes() {
+            return LimitedTurns.this.delivery.inboxes()
+                .nextIn(this.receiver, this.lane)
+                .messages()
+                .stream()
+                .filter((message) -> MessageEncoder.groupKeyOf(message).equals(this.group))
+                .toList();
+        }
+
+        @Override
+        public void started() {
+            this.held.forEach(Permits.Permit::start);
+        }
+
+    }
+
+}

@@ -1,0 +1,280 @@
+package io.processhub.internal.message;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+import io.processhub.ChildKey;
+import io.processhub.MessagePostponedException;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.RepeatedFailures;
+import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.mailbox.MessageAttempt;
+import io.processhub.internal.mailbox.MessageAttempt.Outcome;
+import io.processhub.internal.mailbox.MessageAttempt.Verdict;
+import io.processhub.internal.message.MessageDelivery.Event;
+import io.processhub.internal.state.MessageSettings;
+import io.processhub.internal.state.ReceiverSettings;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Passes one message at a time to its receiver's mailbox, and stores what has become of
+ * it. Methods block. Thread-safe.
+ */
+final class MessageAttempts {
+
+    private static final Logger log = EscapingLogger.of(MessageAttempts.class);
+
+    /** Finds the simple names of the exceptions in the description of a failure. */
+    private static final Pattern CLASS_NAME = Pattern.compile("(?<=[a-z]\\.)[A-Z][A-Za-z$]+(?=[:,]|$)");
+
+    /**
+     * How often a message that this version of its receiver does not support is offered
+     * again.
+     */
+    private static final Duration UNSUPPORTED_DELAY = Duration.ofSeconds(2);
+
+    /** How long a message keeps a permit while its receiver is stuck in other work. */
+    private static final Duration MAX_STALL = Duration.ofMillis(500);
+
+    /**
+     * How long after it was read a message without a name begins without another query.
+     * Only an operator can withdraw it.
+     */
+    private static final Duration MAX_UNCHECKED = Duration.ofSeconds(1);
+
+    private static final Duration MAX_TYPE_DELAY = Duration.ofMinutes(1);
+
+    private final MessageDelivery delivery;
+
+    private final MessageSettings settings;
+
+    private final ValueJson json;
+
+    private final Inboxes inboxes;
+
+    private final RepeatedFailures failures = new RepeatedFailures();
+
+    private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
+
+    MessageAttempts(MessageDelivery delivery, MessageSettings settings, ValueJson json, Inboxes inboxes) {
+        this.delivery = delivery;
+        this.settings = settings;
+        this.json = json;
+        this.inboxes = inboxes;
+    }
+
+    LongAdder count(Event event) {
+        return this.counts.computeIfAbsent(event, (_) -> new LongAdder());
+    }
+
+    void logRepeatedFailures() {
+        this.failures.logDue();
+    }
+
+    private long now() {
+        return this.inboxes.now();
+    }
+
+    /**
+     * Record the cause on the next message of each sender, without counting an attempt.
+     * The delay grows with the wait, so that a large backlog causes few writes.
+     */
+    boolean awaitType(ChildKey receiver) {
+        Outcome outcome = new Outcome(Verdict.UNSUPPORTED,
+                "no member defines the type '" + this.inboxes.typeOf(receiver) + "'");
+        List<StoredMessage> page = this.inboxes.read(receiver, Inboxes.SMALL_PAGE);
+        Set<String> senders = new HashSet<>();
+        for (StoredMessage message : page) {
+            if (senders.add(message.sender())) {
+                long delay = Math.clamp(now() - message.readyAt(), UNSUPPORTED_DELAY.toMillis(),
+                        MAX_TYPE_DELAY.toMillis());
+                retry(message, Duration.ofMillis(delay), message.attempts(), outcome);
+            }
+        }
+        return page.size() == Inboxes.SMALL_PAGE;
+    }
+
+    Attempted execute(ChildMailbox mailbox, StoredMessage message, long readAt, Turn turn) {
+        QueuedMessage queued = new QueuedMessage(mailbox, message, turn, readAt);
+        return mailbox.offer(List.of(queued.attempt)) ? queued.await()
+                : new Attempted(message, new Outcome(Verdict.INTERRUPTED, ""));
+    }
+
+    /**
+     * Return whether a message has not been replaced, canceled or discarded. Otherwise
+     * delete its running copy, which is still in the inbox.
+     */
+    private boolean isWanted(StoredMessage message) {
+        boolean wanted = this.inboxes.store().exists(message);
+        if (!wanted && message.isRunningCopy()) {
+            this.delivery.commit(List.of(new MessageChange.Consume(message)));
+        }
+        return wanted;
+    }
+
+    /**
+     * Record the outcome of an attempt, and return whether the sender's next message may
+     * follow.
+     */
+    boolean settle(StoredMessage message, Outcome outcome) {
+        int attempts = message.attempts() + 1;
+        if (outcome.verdict() == Verdict.DONE) {
+            count(Event.DELIVERED).increment();
+            return true;
+        }
+        if (outcome.verdict() == Verdict.UNSUPPORTED) {
+            warn("A message to child {} waits for a version of the child that supports it: {}",
+                    "do not support a message", message.receiver(), outcome.cause());
+            return retry(message, UNSUPPORTED_DELAY, message.attempts(), outcome);
+        }
+        MessagePostponedException postponed = outcome.postponement();
+        if (postponed != null) {
+            count(Event.POSTPONED).increment();
+            Duration delay = DeliveryRules.delayOf(postponed);
+            this.inboxes.pauses()
+                .postpone(message, this.inboxes.typeOf(message.receiver()), postponed.extent(),
+                        now() + delay.toMillis());
+            return retry(message, delay, message.attempts(), outcome);
+        }
+        ReceiverSettings.Retries retries = this.settings.retriesOf(this.inboxes.typeOf(message.receiver()));
+        if ((outcome.verdict() == Verdict.FAILED || outcome.verdict() == Verdict.NO_RECEIVER)
+                && attempts < retries.maxAttempts()) {
+            count(Event.RETRIED).increment();
+            return retry(message, retries.delay(attempts), attempts, outcome);
+        }
+        boolean abandoned = outcome.verdict() == Verdict.ABANDONED;
+        if (abandoned
+                || isWanted(message) && this.delivery.commit(DeliveryRules.bury(message, outcome.cause(), now()))) {
+            boolean compensated = !abandoned && message.compensation() != null;
+            count(compensated ? Event.COMPENSATED : Event.DEAD).increment();
+            if (!compensated) {
+                warn("A message to child {} has become a dead letter. Retry or discard it in the dashboard or at the processhub endpoint: {}",
+                        "received messages that have become dead letters", message.receiver(), outcome.cause());
+            }
+        }
+        return true;
+    }
+
+    private boolean retry(StoredMessage message, Duration delay, int attempts, Outcome outcome) {
+        return this.delivery.withConnection(() -> {
+            long time = now() + delay.toMillis();
+            this.inboxes.store().retryAt(message, time, attempts, outcome.cause());
+            this.delivery.rescheduled(message, time);
+            return false;
+        });
+    }
+
+    void report(ChildKey receiver, Throwable failure) {
+        warn("Failed to process the messages of child {}; will retry: {}", "could not process their messages", receiver,
+                FailureText.withRoot(failure));
+    }
+
+    private void warn(String format, String event, ChildKey receiver, String cause) {
+        List<String> exceptions = CLASS_NAME.matcher(cause).results().map(MatchResult::group).toList();
+        if (this.failures.isFirst(receiver, this.inboxes.typeOf(receiver), event, exceptions, cause)) {
+            log.warn(format, receiver, cause);
+        }
+    }
+
+    /** The row of a message after an attempt, and how that has ended. */
+    record Attempted(StoredMessage message, Outcome outcome) {
+    }
+
+    /** A message in its receiver's mailbox. */
+    private final class QueuedMessage {
+
+        private final ChildMailbox mailbox;
+
+        private final StoredMessage message;
+
+        private final Turn turn;
+
+        private final long readAt;
+
+        private final MessageAttempt attempt;
+
+        private volatile boolean begun;
+
+        private volatile @Nullable QueuedMessage substitute;
+
+        QueuedMessage(ChildMailbox mailbox, StoredMessage message, Turn turn, long readAt) {
+            this.mailbox = mailbox;
+            this.message = message;
+            this.turn = turn;
+            this.readAt = readAt;
+            this.attempt = MessageAttempt.of(message.runningCopy(), MessageAttempts.this.json,
+                    MessageEncoder.contextOf(message), MessageAttempts.this.delivery, this::begin,
+                    MessageAttempts.this.settings.timeoutOf(MessageAttempts.this.inboxes.typeOf(message.receiver())));
+        }
+
+        /** Called on the receiver's thread, after the commits of earlier calls. */
+        private boolean begin() {
+            try {
+                if (MessageAttempts.this.inboxes.isPaused(this.message)) {
+                    return false;
+                }
+                this.begun = this.message.needsRunningCopy() ? MessageAttempts.this.inboxes.store().start(this.message)
+                        : !this.message.isNamed() && now() - this.readAt < MAX_UNCHECKED.toMillis()
+                                || isWanted(this.message);
+                if (this.begun) {
+                    this.turn.started();
+                }
+                else {
+                    passOnPlace();
+                }
+            }
+            catch (RuntimeException ex) {
+                report(this.message.receiver(), ex);
+            }
+            return this.begun;
+        }
+
+        /**
+         * At the end of a busy mailbox, each replacement could be replaced before it
+         * begins.
+         */
+        private void passOnPlace() {
+            long time = now();
+            this.turn.substitutes()
+                .stream()
+                .findFirst()
+                .filter((next) -> !next.id().equals(this.message.id()))
+                .map((next) -> new QueuedMessage(this.mailbox, next, this.turn, time))
+                .ifPresent((next) -> this.substitute = this.mailbox.offerFirst(next.attempt) ? next : null);
+        }
+
+        Attempted await() {
+            CompletableFuture<Outcome> outcome = this.attempt.outcome();
+            while (this.turn.hasPermit() && !outcome.isDone()) {
+                int started = this.mailbox.startedCalls();
+                outcome.thenApply((_) -> true)
+                    .completeOnTimeout(false, MAX_STALL.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+                if (this.mailbox.startedCalls() == started) {
+                    this.mailbox.withdraw(this.attempt);
+                    break;
+                }
+            }
+            Outcome result = outcome.join();
+            QueuedMessage next = this.substitute;
+            return (next != null) ? next.await()
+                    : new Attempted(this.begun ? this.attempt.message() : this.message, result);
+        }
+
+    }
+
+}

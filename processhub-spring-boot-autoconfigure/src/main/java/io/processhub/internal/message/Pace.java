@@ -1,0 +1,62 @@
+package io.processhub.internal.message;
+
+import java.time.Duration;
+
+import io.processhub.internal.protocol.Allowance;
+
+/**
+ * Spaces the turns of a limit or a group evenly. The members enforce the limit with
+ * {@link Permits}; without even spacing, a second's permits would be used and returned
+ * together, and a new message could wait a whole second for the next ones.
+ * <p>
+ * This class reads no clock; times are in nanoseconds. It is not thread-safe.
+ */
+final class Pace {
+
+    /** A permit of the rate is held for up to a tenth longer than a second. */
+    private static final double SLACK = 1.1;
+
+    /** How far turns may catch up after a delay. */
+    private static final long BURST = Duration.ofMillis(200).toNanos();
+
+    private final int maxConcurrent;
+
+    private final long interval;
+
+    private int running;
+
+    private long nextAt;
+
+    Pace(Allowance allowance, long now) {
+        this.maxConcurrent = (allowance.maxConcurrent() > 0) ? allowance.maxConcurrent() : Integer.MAX_VALUE;
+        this.interval = (allowance.maxPerSecond() > 0) ? (long) (SLACK * 1e9 / allowance.maxPerSecond()) : 0;
+        this.nextAt = now - BURST;
+    }
+
+    /**
+     * Return the time until a turn may begin, which is the maximum while too many run.
+     */
+    long delay(long now) {
+        return (this.running >= this.maxConcurrent) ? Long.MAX_VALUE : Math.max(0, this.nextAt - now);
+    }
+
+    void begin(long now) {
+        this.running++;
+        this.nextAt = now - Math.min(BURST, now - this.nextAt) + this.interval;
+    }
+
+    /** End a turn. One that has attempted no message does not count against the rate. */
+    void end(boolean attempted) {
+        this.running--;
+        this.nextAt -= attempted ? 0 : this.interval;
+    }
+
+    void delayBy(long nanos, long now) {
+        this.nextAt = now + Math.max(0, this.nextAt - now) + nanos;
+    }
+
+    boolean isUnused(long now) {
+        return this.running == 0 && now - this.nextAt >= BURST;
+    }
+
+}

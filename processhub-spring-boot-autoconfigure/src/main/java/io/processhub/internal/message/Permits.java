@@ -1,0 +1,216 @@
+package io.processhub.internal.message;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.protocol.Allowance;
+import io.processhub.internal.runtime.SharedTexts;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Takes and returns this member's permits of the cluster-wide limits. Each limit, and
+ * each group of a limit, has a table in the {@link SharedTexts}, which a thread updates
+ * as {@link LimitShare} decides, for as long as this member is listed in it. Thread-safe.
+ */
+final class Permits {
+
+    private static final Logger log = EscapingLogger.of(Permits.class);
+
+    /** The shortest interval at which a waiting member reads the table. */
+    private static final long POLL_INTERVAL = Duration.ofMillis(10).toNanos();
+
+    /**
+     * The interval at which a member that has permits checks that the table lists them.
+     */
+    private static final long CHECK_INTERVAL = Duration.ofMillis(500).toNanos();
+
+    /**
+     * Up to this many tables are remembered while idle, with the usual duration of their
+     * messages.
+     */
+    private static final int MAX_IDLE = 100;
+
+    private final Members members;
+
+    private final Map<String, Table> tables = new HashMap<>();
+
+    private final LogThrottle warnings = new LogThrottle(log);
+
+    private volatile boolean closed;
+
+    Permits(Members members) {
+        this.members = members;
+    }
+
+    /**
+     * Wait for a permit, and return {@code null} if none is free before a deadline.
+     * @param group the hash of a group, or an empty text for the whole limit
+     */
+    @Nullable Permit acquire(String limit, String group, Allowance allowance, long deadline) {
+        CompletableFuture<@Nullable Permit> request = new CompletableFuture<>();
+        Table table;
+        synchronized (this) {
+            table = this.tables.computeIfAbsent(group.isEmpty() ? "limit/" + limit : "group/" + group + "/" + limit,
+                    (key) -> new Table(key, limit, allowance));
+            table.share.setAllowance(allowance);
+            table.waiting.add(request);
+            table.changed();
+        }
+        Permit permit = request.completeOnTimeout(null, deadline - Time.nanos(), TimeUnit.NANOSECONDS).join();
+        synchronized (this) {
+            table.waiting.removeIf(CompletableFuture::isDone);
+        }
+        return permit;
+    }
+
+    void close() {
+        this.closed = true;
+    }
+
+    /** The right to attempt one message. */
+    final class Permit implements AutoCloseable {
+
+        private final Table table;
+
+        private final LimitShare.Permit taken;
+
+        private Permit(Table table) {
+            this.table = table;
+            this.taken = table.share.take();
+        }
+
+        /** Record that the method begins. */
+        void start() {
+            synchronized (Permits.this) {
+                this.table.share.start(this.taken, Time.nanos());
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (Permits.this) {
+                this.table.share.end(this.taken, Time.nanos());
+                this.table.changed();
+            }
+        }
+
+    }
+
+    /** This member's part in one table. Guarded by the enclosing instance. */
+    private final class Table {
+
+        private final String key;
+
+        private final String limit;
+
+        private final LimitShare share;
+
+        private final Deque<CompletableFuture<@Nullable Permit>> waiting = new ArrayDeque<>();
+
+        private final Semaphore changes = new Semaphore(0);
+
+        private boolean exchanging;
+
+        Table(String key, String limit, Allowance allowance) {
+            this.key = key;
+            this.limit = limit;
+            this.share = new LimitShare(Permits.this.members.self().value(), allowance);
+        }
+
+        void changed() {
+            this.changes.release();
+            if (!this.exchanging) {
+                Threads.virtual("processhub-limit").start(this::exchangeUntilIdle);
+                this.exchanging = true;
+            }
+        }
+
+        private void exchangeUntilIdle() {
+            try {
+                for (long pause = 0; pause >= 0 && !Permits.this.closed; pause = exchangeOrReport()) {
+                    if (this.changes.tryAcquire(pause, TimeUnit.NANOSECONDS)) {
+                        this.changes.drainPermits();
+                    }
+                }
+            }
+            catch (InterruptedException ex) {
+                // Not expected: the hub never interrupts this thread.
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        private long exchangeOrReport() {
+            try {
+                return exchange();
+            }
+            catch (RuntimeException | Error ex) {
+                if (!Permits.this.closed) {
+                    Permits.this.warnings.warn(this.limit,
+                            "Failed to update the message limit '{}' in the cluster; its messages wait: {}", this.limit,
+                            FailureText.withRoot(ex));
+                }
+                return CHECK_INTERVAL;
+            }
+        }
+
+        /**
+         * Publish this member's usage, and grant the permits that the limit allows.
+         * @return the nanoseconds until the next exchange, or -1 if none is needed
+         */
+        private long exchange() {
+            SharedTexts texts = Permits.this.members.cluster().texts();
+            String stored = texts.get(this.key);
+            Set<String> present = Permits.this.members.present();
+            LimitShare.Proposal proposal;
+            synchronized (Permits.this) {
+                proposal = this.share.propose(LimitShare.decode(stored), this.waiting.size(), present, Time.nanos());
+            }
+            String next = LimitShare.encode(proposal.table());
+            if ((!next.equals(Objects.toString(stored, "")) || proposal.permits() > 0)
+                    && !texts.replace(this.key, stored, next)) {
+                return 0;
+            }
+            synchronized (Permits.this) {
+                return grant(proposal);
+            }
+        }
+
+        private long grant(LimitShare.Proposal proposal) {
+            for (int i = 0; i < proposal.permits(); i++) {
+                Permit permit = new Permit(this);
+                CompletableFuture<@Nullable Permit> request = this.waiting.poll();
+                if (request == null || !request.complete(permit)) {
+                    permit.close();
+                }
+            }
+            if (!this.waiting.isEmpty()) {
+                return ThreadLocalRandom.current().nextLong(POLL_INTERVAL, 2 * POLL_INTERVAL);
+            }
+            if (proposal.table().containsKey(Permits.this.members.self().value()) || this.share.awaitsRemoval()) {
+                return Math.clamp(this.share.untilNextReturn(Time.nanos()), POLL_INTERVAL / 2, CHECK_INTERVAL);
+            }
+            this.exchanging = false;
+            if (Permits.this.tables.size() > MAX_IDLE) {
+                Permits.this.tables.remove(this.key);
+            }
+            return -1;
+        }
+
+    }
+
+}

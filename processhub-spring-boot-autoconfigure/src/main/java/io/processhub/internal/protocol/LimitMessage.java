@@ -1,0 +1,78 @@
+package io.processhub.internal.protocol;
+
+import java.util.List;
+
+import io.processhub.ChildKey;
+import io.processhub.MemberId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message between the dispatcher of the limited stored messages and another member.
+ * These messages bypass the coordinator, and are sent only to members that have announced
+ * {@link Limits}.
+ */
+public sealed interface LimitMessage extends Message {
+
+    /** The limits that a member has configured. */
+    record Limits(List<Limit> limits) {
+    }
+
+    /** A limit of the messages to some child types. */
+    record Limit(String name, List<String> types, Allowance total, Allowance perGroup) {
+    }
+
+    /** Reports messages to the dispatcher, so that it need not wait for its poll. */
+    record Hints(List<Hint> hints) implements LimitMessage {
+    }
+
+    /**
+     * Reports that a lane has a message.
+     *
+     * @param time when the message is due
+     * @param receiver the receiver of a message that the dispatcher may have passed long
+     * ago, or {@code null} if the row has just been written
+     */
+    record Hint(String type, String lane, long time, @Nullable ChildKey receiver) {
+    }
+
+    /** Requests that the member executes one message of a receiver and a lane. */
+    record TurnOffer(String replyTo, long turn, ChildKey receiver, String lane) implements LimitMessage {
+    }
+
+    /**
+     * Reports the state of a turn: at once, when it changes, and every second until it
+     * ends.
+     */
+    record TurnReport(MemberId member, long turn, TurnState state) implements LimitMessage {
+    }
+
+    /** The progress of a turn. */
+    enum TurnState {
+
+        /** The member has no permit yet. */
+        WAITING,
+
+        RUNNING,
+
+        /** A message was attempted, and the receiver has no other. */
+        DONE,
+
+        /** A message was attempted, and the receiver may have more. */
+        MORE,
+
+        /** The receiver has no message in this lane that could begin. */
+        EMPTY,
+
+        /** The message could not begin, and should be offered again soon. */
+        LATER,
+
+        /** The member can begin no message at the moment. */
+        OVERLOADED;
+
+        public boolean hasEnded() {
+            return this != WAITING && this != RUNNING;
+        }
+
+    }
+
+}

@@ -1,0 +1,28 @@
+package io.processhub.internal.store;
+
+import java.util.List;
+
+/**
+ * Stores the pauses of one hub's messages. Methods block, and are called concurrently.
+ */
+public interface PauseStore {
+
+    /** Add and remove pauses in one transaction. */
+    void change(List<Row> added, List<String> removedIds);
+
+    /** Return the pauses that end after a time. */
+    List<Row> list(long now);
+
+    /** Return a value that changes whenever the result of {@link #list} does. */
+    String fingerprint(long now);
+
+    /**
+     * A pause as it is stored. Times are in milliseconds since 1970.
+     *
+     * @param json describes the messages and who has paused them
+     * @param until {@link Long#MAX_VALUE} if the pause has no end
+     */
+    record Row(String id, String json, long since, long until) {
+    }
+
+}

@@ -1,0 +1,58 @@
+package io.processhub.internal.store.jdbc;
+
+import java.util.List;
+
+import io.processhub.internal.runtime.MemberTable.Row;
+import io.processhub.internal.store.PauseStore;
+import io.processhub.internal.store.jdbc.dialect.Sql;
+import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.SqlExecutor;
+
+/**
+ * Stores pauses as rows of the message table, so that they need no change of the schema.
+ * They have a queue of their own and are in no inbox, so no query for messages finds
+ * them. A row is never updated.
+ */
+record JdbcPauseStore(SqlExecutor executor, String table, String hubId, String queue) implements PauseStore {
+
+    private static final List<String> COLUMNS = List.of("slot", "id", "hub_id", "queue", "args", "sent_at", "ready_at",
+            "status", "sender", "receiver", "method", "context", "attempts", "due_at", "retry_at", "poll_at");
+
+    @Override
+    public void change(List<Row> added, List<String> removedIds) {
+        this.executor.inTransaction((session) -> {
+            for (List<String> part : session.split(removedIds, (_) -> 0)) {
+                session.update(session.dialect().deleteFrom(this.table).add(" where ").in("slot", part));
+            }
+            for (Row row : added) {
+                session.update(session.dialect()
+                    .upsert(this.table, COLUMNS,
+                            List.of(List.of(row.id(), row.id(), this.hubId, this.queue, Sql.escapable(row.json()),
+                                    row.since(), row.until(), "PAUSE", "", "", "", "", 0, 0L, 0L, 0L))));
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public List<Row> list(long now) {
+        return select("id, args, sent_at, ready_at", now,
+                (row) -> new Row(row.getString(1), row.getString(2), row.getLong(3), row.getLong(4)));
+    }
+
+    /**
+     * The times distinguish rows whose sequence numbers a restored database has reused.
+     */
+    @Override
+    public String fingerprint(long now) {
+        return select("count(*), sum(seq), max(sent_at)", now,
+                (row) -> row.getString(1) + " " + row.getString(2) + " " + row.getString(3))
+            .getFirst();
+    }
+
+    private <T> List<T> select(String columns, long now, SqlSession.RowReader<T> reader) {
+        return this.executor.execute((session) -> session.query(new Sql(session.dialect().byIndex() + "select "
+                + columns + " from " + this.table + " where queue = ? and ready_at > ?", this.queue, now), reader));
+    }
+
+}
