@@ -3,7 +3,9 @@ package io.processhub.restart;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 
 import io.processhub.RestartPolicy;
 import io.processhub.RestartPolicy.Mode;
@@ -11,7 +13,10 @@ import io.processhub.internal.time.Backoff;
 
 /**
  * Tracks the restarts of one child on one member. The delay grows with each restart, and
- * is reset once an incarnation has run for the policy's {@code within} window.
+ * is reset once an incarnation has run for the policy's {@code within} window. An
+ * incarnation that fails must also have run twice as long as each that failed since the
+ * last reset, because it may only have been waiting for the same timeout. Five minutes,
+ * or the maximum delay if that is longer, always satisfy this second condition.
  * <p>
  * A child is parked when its {@link RestartPolicy} calls for a restart and it has already
  * been restarted {@code maxRestarts} times within that window. The default delays prevent
@@ -25,6 +30,9 @@ import io.processhub.internal.time.Backoff;
  */
 public final class RestartHistory {
 
+    /** How long an incarnation must run to count as healthy after any failure. */
+    private static final Duration HEALTHY_RUN = Duration.ofMinutes(5);
+
     private final RestartPolicy policy;
 
     private final long seed;
@@ -32,6 +40,12 @@ public final class RestartHistory {
     private final Deque<Instant> restarts = new ArrayDeque<>(2);
 
     private int attempt;
+
+    /** How long the incarnation ran whose failure caused the initial delay. */
+    private Duration firstRun = Duration.ZERO;
+
+    /** The longest run among the incarnations that have failed after that one. */
+    private Duration longestRetry = Duration.ZERO;
 
     /**
      * Create an empty history.
@@ -59,11 +73,43 @@ public final class RestartHistory {
         if (this.restarts.size() >= this.policy.maxRestarts()) {
             return new RestartDecision.Park(parkedBecause(reason));
         }
-        if (!startedAt.isAfter(now.minus(this.policy.within()))) {
-            this.attempt = 0;
-        }
+        recordRun(Duration.between(startedAt, now), reason instanceof ExitReason.Failed);
         this.restarts.add(now);
         return new RestartDecision.Restart(delay(this.attempt++));
+    }
+
+    private void recordRun(Duration run, boolean failed) {
+        Duration failedRun = (failed && run.compareTo(healthyRun()) < 0) ? run : Duration.ZERO;
+        boolean outlasted = !failed || run.compareTo(timeToOutlast(max(this.firstRun, this.longestRetry))) >= 0;
+        if (this.attempt == 0 || outlasted && run.compareTo(this.policy.within()) >= 0) {
+            this.attempt = 0;
+            this.firstRun = failedRun;
+            this.longestRetry = Duration.ZERO;
+        }
+        else {
+            this.longestRetry = max(this.longestRetry, failedRun);
+        }
+    }
+
+    /**
+     * Return how long the next incarnation must run to outlast the restarts that have
+     * failed again.
+     * @return the time, which is zero after a single failure
+     */
+    public Duration recoveryTime() {
+        return timeToOutlast(this.longestRetry);
+    }
+
+    private Duration timeToOutlast(Duration run) {
+        return Collections.min(List.of(run.multipliedBy(2), healthyRun()));
+    }
+
+    private Duration healthyRun() {
+        return max(HEALTHY_RUN, this.policy.backoff().max());
+    }
+
+    private static Duration max(Duration one, Duration other) {
+        return (one.compareTo(other) >= 0) ? one : other;
     }
 
     private boolean callsForRestart(ExitReason reason) {

@@ -14,6 +14,7 @@ import io.processhub.Hub;
 import io.processhub.MemberId;
 import io.processhub.internal.hub.StatusOverlayRegistry;
 import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.RecoveryMark;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the children of this member that need an operator's attention. */
@@ -93,7 +94,10 @@ public final class UnhealthyChildren {
             // between failures.
             this.restarting.add(name);
             this.lastError = claim.error();
-            this.failing += (claim.incarnation() >= REPEATED_FAILURE_THRESHOLD) ? 1 : 0;
+            // A child that has been running for some seconds may well have recovered, so
+            // it must not keep the member out of service for minutes.
+            boolean recovering = RecoveryMark.isOn(claim.error());
+            this.failing += (claim.incarnation() >= REPEATED_FAILURE_THRESHOLD && !recovering) ? 1 : 0;
         }
     }
 

@@ -200,7 +200,7 @@ final class ClaimDecisions {
             this.claims.renew(row, claim, child.supersededBy());
         }
         else if (child.phase() == ChildPhase.STOPPED && this.roles.permit(child.key(), claim)) {
-            child.nextIncarnation(this.member.now());
+            child.nextIncarnation();
             this.member.work().soon(child.key());
             this.children.start(child);
         }

@@ -1,5 +1,6 @@
 package io.processhub.internal.coordination;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -13,6 +14,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.MapCalls;
 import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.RecoveryMark;
 import io.processhub.restart.ExitReason;
 import io.processhub.restart.RestartDecision;
 import io.processhub.restart.RestartHistory;
@@ -57,7 +59,8 @@ final class LocalChild {
 
     private int incarnation;
 
-    private Instant startedAt;
+    /** When the current incarnation began to run. Relevant only if it is up. */
+    private Instant upSince = Instant.EPOCH;
 
     private boolean up;
 
@@ -103,7 +106,7 @@ final class LocalChild {
      * Create the state of a child that is about to be started.
      * @param taken {@code null} if another member transferred the child to this member
      */
-    LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, MapCalls.@Nullable Taken taken, Instant now) {
+    LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, MapCalls.@Nullable Taken taken) {
         this.arriving = taken == null;
         this.stoppedAt = (taken != null) ? taken.stoppedAt() : 0;
         this.spec = row.spec();
@@ -117,7 +120,6 @@ final class LocalChild {
         this.policy = policy;
         this.incarnation = claim.incarnation();
         this.error = claim.error();
-        this.startedAt = now;
     }
 
     ChildKey key() {
@@ -250,7 +252,8 @@ final class LocalChild {
         return this.arriving;
     }
 
-    void markUp() {
+    void markUp(Instant now) {
+        this.upSince = now;
         this.up = true;
         this.overdue = false;
         this.arriving = false;
@@ -396,6 +399,15 @@ final class LocalChild {
                 && this.phase == ChildPhase.RUNNING && this.up;
     }
 
+    /** See {@link RestartHistory#recoveryTime()}. */
+    Duration recoveryTime() {
+        return (this.history != null) ? this.history.recoveryTime() : Duration.ZERO;
+    }
+
+    void markRecovering() {
+        this.error = RecoveryMark.addTo(Objects.requireNonNull(this.error));
+    }
+
     void clearError() {
         this.error = null;
     }
@@ -429,14 +441,19 @@ final class LocalChild {
      * it started.
      */
     boolean completedQuickly(ExitReason reason, Instant now) {
-        return reason instanceof ExitReason.Completed && this.startedAt.isAfter(now.minus(this.policy.within()));
+        return reason instanceof ExitReason.Completed && runningSince(now).isAfter(now.minus(this.policy.within()));
+    }
+
+    /** Loading the state and creating the bean do not count as running. */
+    private Instant runningSince(Instant now) {
+        return this.up ? this.upSince : now;
     }
 
     void resetRestartHistory() {
         this.history = null;
     }
 
-    void nextIncarnation(Instant now) {
+    void nextIncarnation() {
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
         this.freezeRejected = false;
@@ -446,7 +463,6 @@ final class LocalChild {
         this.startEpoch = this.claim.epoch();
         this.incarnation++;
         this.claimChangePending = false;
-        this.startedAt = now;
         this.up = false;
         this.overdue = false;
     }
@@ -472,7 +488,7 @@ final class LocalChild {
         if (this.history == null) {
             this.history = new RestartHistory(this.policy, key().value().hashCode());
         }
-        RestartDecision decision = this.history.onExit(reason, this.startedAt, now);
+        RestartDecision decision = this.history.onExit(reason, runningSince(now), now);
         this.phase = ChildPhase.after(decision);
         this.error = decision.errorAfter(reason, this.error);
         this.ending = (this.phase == ChildPhase.COMPLETED && reason instanceof ExitReason.Failed failure)

@@ -35,7 +35,7 @@ final class Restarts {
      */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
-    /** The time after which a restarted child is considered to have recovered. */
+    /** The minimum time after which a restarted child is considered to have recovered. */
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
     private final LocalMember member;
@@ -103,13 +103,26 @@ final class Restarts {
         LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null) {
             this.arrivals.up(signal.key(), child.isArriving());
-            child.markUp();
+            child.markUp(this.member.now());
             if (this.starting.remove(signal.key())) {
                 this.member.work().soon(signal.key());
             }
             if (child.hasRecovered(signal.incarnation())) {
-                this.member.later(RECOVERY, () -> recovered(child, signal.incarnation()));
+                this.member.later(RECOVERY, () -> runsAgain(child, signal.incarnation()));
             }
+        }
+    }
+
+    /** Retain the error of a child that has run for longer than this before failing. */
+    private void runsAgain(LocalChild child, int incarnation) {
+        Duration remaining = child.recoveryTime().minus(RECOVERY);
+        if (!remaining.isPositive()) {
+            recovered(child, incarnation);
+        }
+        else if (child.hasRecovered(incarnation)) {
+            child.markRecovering();
+            this.member.work().soon(child.key());
+            this.member.later(remaining, () -> recovered(child, incarnation));
         }
     }
 
@@ -181,7 +194,7 @@ final class Restarts {
             child.awaitStart();
         }
         else {
-            child.nextIncarnation(this.member.now());
+            child.nextIncarnation();
             this.member.outbox().add(child.start());
             this.member
                 .publishEvent(new ProcessHubEvent.ChildRestarted(child.key(), child.epoch(), child.incarnation()));
@@ -192,7 +205,7 @@ final class Restarts {
     void start(ChildRecord row, Claim claim) {
         ChildSpec spec = row.spec();
         LocalChild child = new LocalChild(row, claim, policy(spec),
-                this.registry.calls().taken(spec.key(), claim.epoch()), this.member.now());
+                this.registry.calls().taken(spec.key(), claim.epoch()));
         this.arrivals.started(spec.key());
         boolean arriving = child.isArriving();
         if (this.quarantine.holds(child, claim)) {
