@@ -106,6 +106,15 @@ public @interface HubProcess {
     String retention() default "";
 
     /**
+     * How many children of this type may start per second in the whole cluster, from 0.1
+     * to 10000, for example {@code "50"}. Property placeholders are resolved. First
+     * starts, restarts, takeovers, moves and replicas all count. If members disagree, the
+     * lowest limit applies. An entity type cannot have a limit.
+     * @return the limit, or an empty string for no limit
+     */
+    String maxStartsPerSecond() default "";
+
+    /**
      * Whether children of this type and their state are stored in the hub's durable
      * store. Has no effect unless {@code processhub.durability.store} is set.
      * <p>

@@ -198,7 +198,8 @@ public record StartOptions(Duration timeout, boolean checkExisting, OnFailure on
      * Return a copy of these options that specifies whether the result waits until the
      * children's beans have been created and begin to run. If so, a child whose
      * constructor throws an exception is reported as an error, is not restarted, and
-     * triggers {@link OnFailure#ROLLBACK} if that is selected.
+     * triggers {@link OnFailure#ROLLBACK} if that is selected. The wait for a
+     * {@linkplain HubProcess#maxStartsPerSecond() start limit} counts toward the timeout.
      * @param awaitBuilt {@code true} to wait for the beans
      * @return the modified copy
      */

@@ -18,6 +18,9 @@ enum ChildPhase {
     /** The child is waiting to be restarted. */
     WAITING,
 
+    /** The child is waiting for a permit to start (see {@link StartLimits}). */
+    QUEUED,
+
     /** The child has failed too often or is quarantined, and is not restarted. */
     PARKED,
 
@@ -47,6 +50,10 @@ enum ChildPhase {
         return switch (this) {
             case RUNNING -> (!up && overdue) ? Claim.State.STARTING : Claim.State.RUNNING;
             case WAITING -> Claim.State.RESTARTING;
+            case QUEUED -> switch (known) {
+                case RUNNING, STARTING -> overdue ? Claim.State.STARTING : known;
+                case RESTARTING, FAILED, STUCK -> Claim.State.RESTARTING;
+            };
             case PARKED -> Claim.State.FAILED;
             case STOPPING -> overdue ? Claim.State.STUCK : known;
             case STOPPED, COMPLETED -> known;

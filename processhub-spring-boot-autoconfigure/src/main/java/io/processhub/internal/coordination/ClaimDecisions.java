@@ -54,6 +54,8 @@ final class ClaimDecisions {
 
     private final RestoredChildren restored;
 
+    private final Restarts restarts;
+
     /** The records that are queued for the next {@link #round()}. */
     private final Map<ChildKey, ChildRecord> undecided = new LinkedHashMap<>();
 
@@ -62,7 +64,7 @@ final class ClaimDecisions {
 
     ClaimDecisions(LocalMember member, LocalChildren children, MapCalls calls, StrategyCalls strategies, Roles roles,
             Claims claims, Promotions promotions, Migration migration, MoveRequests moveRequests,
-            RestoredChildren restored, Duration retryDelay, Duration freeClaimDelay) {
+            RestoredChildren restored, Restarts restarts, Duration retryDelay, Duration freeClaimDelay) {
         this.member = member;
         this.children = children;
         this.calls = calls;
@@ -73,6 +75,7 @@ final class ClaimDecisions {
         this.migration = migration;
         this.moveRequests = moveRequests;
         this.restored = restored;
+        this.restarts = restarts;
         this.retryDelay = retryDelay;
         this.freeClaimDelay = freeClaimDelay;
     }
@@ -200,9 +203,7 @@ final class ClaimDecisions {
             this.claims.renew(row, claim, child.supersededBy());
         }
         else if (child.phase() == ChildPhase.STOPPED && this.roles.permit(child.key(), claim)) {
-            child.nextIncarnation();
-            this.member.work().soon(child.key());
-            this.children.start(child);
+            this.restarts.startStopped(child);
         }
     }
 

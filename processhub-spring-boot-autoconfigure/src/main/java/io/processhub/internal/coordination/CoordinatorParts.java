@@ -37,6 +37,8 @@ final class CoordinatorParts {
 
     final Arrivals arrivals;
 
+    final StartLimits limits;
+
     final Restarts restarts;
 
     final LateStarts lateStarts;
@@ -106,15 +108,16 @@ final class CoordinatorParts {
                 && settings.partitionTolerance().arbiterOutage().isPresent();
         this.quarantine = new Quarantine(member, this.children, view, this.crashes, settings,
                 () -> arbitrated ? 1 : quorums.published().required());
+        this.limits = new StartLimits(member);
         this.restarts = new Restarts(member, this.children, this.registry, quorums, this.roles, this.arrivals,
-                this.quarantine, settings.restart(), retryDelay);
+                this.quarantine, this.limits, settings.restart(), retryDelay);
         this.migration = new Migration(member, this.children, view, strategies, this.roles,
-                new VoterCheck(member, this.quorum.voting(), this.quorum.lease()));
+                new VoterCheck(member, this.quorum.voting(), this.quorum.lease()), this.limits);
 
         this.lateStarts = new LateStarts(member, view, calls, settings.tombstoneRetention());
         this.starts = new StartRequests(member, this.registry, quorums, strategies, this.roles, this.lateStarts);
         this.startHandler = new StartRequestHandler(member, this.children, calls, this.quorum, strategies, this.roles,
-                times, this.registry.firstSync());
+                times, this.registry.firstSync(), this.limits);
         this.stops = new StopRequests(member, view, calls, this.quorum);
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
         this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings);
@@ -127,14 +130,15 @@ final class CoordinatorParts {
                 this.roles, this.effectiveSettings, claims, this.moveRequests::isPinned);
         RestoredChildren restored = new RestoredChildren(member, view, new TakeoverRateLimiter(settings.recovery()));
         ClaimDecisions decisions = new ClaimDecisions(member, this.children, calls, strategies, this.roles, claims,
-                promotions, this.migration, this.moveRequests, restored, retryDelay, this.freeClaimDelay);
+                promotions, this.migration, this.moveRequests, restored, this.restarts, retryDelay,
+                this.freeClaimDelay);
         this.reconciler = new Reconciler(member, this.children, this.registry, this.quorum, this.roles, this.restarts,
                 this.lateStarts, this.starts, this.startHandler, this.stops, this.moveRequests, this.migration, claims,
                 promotions, unfit, decisions, this.quarantine, this.pauses,
                 new PausedChildren(member, this.children, this.roles, claims, this.migration));
         this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),
                 this.migration::isMoving);
-        this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles);
+        this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles, this.limits);
         this.rebalancing = new Rebalancing(member, this.scan::isSettled, retryDelay);
     }
 

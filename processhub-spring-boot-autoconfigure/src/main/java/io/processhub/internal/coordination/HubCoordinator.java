@@ -284,6 +284,7 @@ public final class HubCoordinator {
         this.begun = true;
         this.handshake.begin();
         this.parts.registry.synchronizer().begin(this.parts.scan::scanPeriodically);
+        this.parts.limits.membersChanged();
         this.parts.restarts.begin();
         this.parts.stalled.begin();
         this.parts.quorum.begin();
@@ -352,6 +353,7 @@ public final class HubCoordinator {
                 this.stays = drain.stays();
                 this.handshake.change((self) -> self.withStatus(Member.Status.DRAINING));
             }
+            case CoordinatorInput.DrainTimeout drain -> this.parts.limits.stopPacingMoves(drain.timeout().dividedBy(2));
             case CoordinatorInput.Cordon cordon -> this.handshake.cordon(cordon.on());
             case CoordinatorInput.Weight weight -> this.handshake.change((self) -> self.withWeight(weight.weight()));
             case CoordinatorInput.PauseMoves pause -> {
@@ -391,6 +393,9 @@ public final class HubCoordinator {
             case Message.PrepareChildren prepare -> this.parts.arrivals.receive(prepare);
             case Message.ChildrenPrepared prepared -> this.parts.migration.receive(prepared);
             case Message.Arrived arrived -> this.parts.migration.receive(arrived);
+            case Message.StartPermitRequest request -> this.parts.limits.receive(request);
+            case Message.StartPermits permits -> this.parts.limits.receive(permits);
+            case Message.PermittedMoves moves -> this.parts.limits.receive(moves);
             case Message.Records rows -> this.parts.registry.receive(rows);
             case Message.GossipRecords rumours -> this.parts.registry.receive(rumours);
             case Message.Digest digest -> this.parts.registry.synchronizer().receive(digest);
@@ -435,6 +440,7 @@ public final class HubCoordinator {
         this.parts.rebalancing.membersChanged();
         this.parts.scoreboard.membersChanged();
         this.parts.quarantine.membersChanged();
+        this.parts.limits.membersChanged();
         this.parts.scan.scanAll();
         this.member.later(this.settings.retryDelay(), this.parts.scan::scanAll);
         if (this.parts.quorum.voting().isRequired()) {
@@ -455,6 +461,7 @@ public final class HubCoordinator {
             this.parts.reconciler.round(limit);
         }
         this.parts.arrivals.flush();
+        this.parts.limits.flush();
         this.parts.quorum.flush();
         if (hasBacklog()) {
             this.member.outbox().add(new Effect.ContinueWork());

@@ -62,6 +62,9 @@ final class LocalChild {
     /** When the current incarnation began to run. Relevant only if it is up. */
     private Instant upSince = Instant.EPOCH;
 
+    /** Whether the current incarnation was queued and has not had a thread yet. */
+    private boolean unstarted;
+
     private boolean up;
 
     private boolean overdue;
@@ -321,7 +324,7 @@ final class LocalChild {
      */
     void offer() {
         this.offered = true;
-        if (this.phase == ChildPhase.WAITING) {
+        if (this.phase == ChildPhase.WAITING || this.phase == ChildPhase.QUEUED) {
             this.phase = ChildPhase.STOPPED;
         }
     }
@@ -370,6 +373,18 @@ final class LocalChild {
     void awaitStart() {
         this.phase = ChildPhase.STOPPED;
         this.relocationPending = false;
+    }
+
+    /** Record that the child waits for a permit to start. */
+    void queue() {
+        this.unstarted |= this.phase == ChildPhase.RUNNING;
+        this.phase = ChildPhase.QUEUED;
+        this.overdue = false;
+    }
+
+    /** Return whether the child is creating its bean, or has only just been queued. */
+    boolean isStarting() {
+        return (this.phase == ChildPhase.QUEUED) ? !this.overdue : this.phase == ChildPhase.RUNNING && !this.up;
     }
 
     /** Return whether the child cannot run on this member and should be relocated. */
@@ -449,7 +464,9 @@ final class LocalChild {
         return this.up ? this.upSince : now;
     }
 
-    void resetRestartHistory() {
+    /** Reset the restart history, and make the next start a new incarnation. */
+    void requestRestart() {
+        this.unstarted = false;
         this.history = null;
     }
 
@@ -461,7 +478,8 @@ final class LocalChild {
         this.renewal = 0;
         this.nextPauseAttempt = null;
         this.startEpoch = this.claim.epoch();
-        this.incarnation++;
+        this.incarnation += this.unstarted ? 0 : 1;
+        this.unstarted = false;
         this.claimChangePending = false;
         this.up = false;
         this.overdue = false;

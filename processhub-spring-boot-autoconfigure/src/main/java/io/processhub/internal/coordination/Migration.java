@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -61,6 +62,8 @@ final class Migration {
 
     private final VoterCheck voters;
 
+    private final StartLimits limits;
+
     /**
      * The children whose beans the target should create in advance, by target node. The
      * requests are sent at the end of {@link #round()}.
@@ -71,8 +74,9 @@ final class Migration {
     private Instant nextRound = Instant.MIN;
 
     Migration(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies, Roles roles,
-            VoterCheck voters) {
+            VoterCheck voters, StartLimits limits) {
         this.voters = voters;
+        this.limits = limits;
         this.member = member;
         this.children = children;
         this.view = view;
@@ -162,6 +166,7 @@ final class Migration {
     /** Begin as many moves as the strategy allows and the targets can accept. */
     void round() {
         this.work.round();
+        this.limits.beginMoves();
         boolean mayBegin = this.member.isDraining() || !this.moves.waitsForPartitions(this.member.now());
         if (!mayBegin || this.moves.waiting() == 0) {
             this.voters.cancel();
@@ -182,7 +187,12 @@ final class Migration {
         int moving = this.moves.moving().size() - slow.size() + away;
         int admitted = (this.moves.waiting() > 0 && !this.voters.haveAllResponded()) ? 0
                 : this.strategies.admit(moving, this.moves.waiting(), this.member.isDraining());
-        (this.member.isDraining() ? this.moves.begin(admitted) : this.moves.beginSlowly(admitted, slow))
+        BiPredicate<ChildKey, MemberId> permitted = (key, target) -> {
+            LocalChild child = this.children.get(key);
+            return child == null || this.limits.admitsMove(child, target, admitted);
+        };
+        (this.member.isDraining() ? this.moves.begin(admitted, permitted)
+                : this.moves.beginSlowly(admitted, slow, permitted))
             .forEach(this::begin);
         this.toPrepare.forEach((node, specs) -> Outbox.chunks(specs)
             .forEach((chunk) -> this.member.send(node, new Message.PrepareChildren(this.member.node(), chunk))));

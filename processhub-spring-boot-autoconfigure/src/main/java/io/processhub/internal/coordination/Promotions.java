@@ -68,7 +68,7 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
 
     private static boolean canAct(ChildPhase phase) {
         return switch (phase) {
-            case RUNNING, WAITING, PARKED -> true;
+            case RUNNING, WAITING, QUEUED, PARKED -> true;
             case STOPPING, STOPPED, COMPLETED -> false;
         };
     }

@@ -335,6 +335,11 @@ final class Quarantine {
 
     private void check() {
         this.checkScheduled = false;
+        // The turn of a suspect begins only when it has received its start permit.
+        this.children.all()
+            .filter((child) -> child.phase() == ChildPhase.QUEUED
+                    && (this.onTrial.contains(child) || this.history.recentCrashes(child.key()) >= 2))
+            .forEach(this::extendTurn);
         if (!this.member.now().isBefore(this.turnEnds)) {
             this.onTrial.forEach(this::acquit);
             this.queue.removeIf((child) -> this.children.get(child.key()) != child || markOf(child.current()) == null);

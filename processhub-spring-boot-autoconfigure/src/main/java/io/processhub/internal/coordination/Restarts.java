@@ -52,6 +52,8 @@ final class Restarts {
 
     private final Quarantine quarantine;
 
+    private final StartLimits limits;
+
     /** The policy for children whose spec has none. */
     private final RestartPolicy defaultPolicy;
 
@@ -66,9 +68,11 @@ final class Restarts {
     private final Set<String> returning = new HashSet<>();
 
     Restarts(LocalMember member, LocalChildren children, Registry registry, QuorumStatus quorums, Roles roles,
-            Arrivals arrivals, Quarantine quarantine, RestartPolicy defaultPolicy, Duration retryDelay) {
+            Arrivals arrivals, Quarantine quarantine, StartLimits limits, RestartPolicy defaultPolicy,
+            Duration retryDelay) {
         this.member = member;
         this.quarantine = quarantine;
+        this.limits = limits;
         this.children = children;
         this.registry = registry;
         this.quorums = quorums;
@@ -86,7 +90,7 @@ final class Restarts {
         begin();
         for (ChildKey key : new ArrayList<>(this.starting)) {
             LocalChild child = this.children.get(key);
-            if (child == null || child.isUp() || child.phase() != ChildPhase.RUNNING) {
+            if (child == null || !child.isStarting()) {
                 this.starting.remove(key);
             }
             else {
@@ -94,9 +98,7 @@ final class Restarts {
                 this.member.work().soon(key);
             }
         }
-        this.children.all()
-            .filter((child) -> !child.isUp() && child.phase() == ChildPhase.RUNNING)
-            .forEach((child) -> this.starting.add(child.key()));
+        this.children.all().filter(LocalChild::isStarting).forEach((child) -> this.starting.add(child.key()));
     }
 
     void up(CoordinatorInput.ChildUp signal) {
@@ -190,12 +192,65 @@ final class Restarts {
             return;
         }
         this.member.work().soon(child.key());
-        if (this.quorums.isMissing() || child.isOffered() || !this.roles.permit(child.key(), child.current())) {
+        if (!mayStart(child)) {
             child.awaitStart();
         }
-        else {
-            child.nextIncarnation();
-            this.member.outbox().add(child.start());
+        else if (!enqueue(child, true)) {
+            launch(child, true);
+        }
+    }
+
+    private boolean mayStart(LocalChild child) {
+        return !this.quorums.isMissing() && !child.isOffered() && this.roles.permit(child.key(), child.current());
+    }
+
+    /** Start a stopped child that stays on this member and may run under its claim. */
+    void startStopped(LocalChild child) {
+        this.member.work().soon(child.key());
+        if (!enqueue(child, false)) {
+            launch(child, false);
+        }
+    }
+
+    /**
+     * Make a child wait if it needs a start permit, and return whether it does.
+     * @param automatic whether the restart policy has caused the start
+     */
+    private boolean enqueue(LocalChild child, boolean automatic) {
+        boolean queued = this.limits.enqueue(child, () -> startQueued(child, automatic));
+        if (queued) {
+            child.queue();
+        }
+        return queued;
+    }
+
+    /**
+     * Start a child that has received a permit, and return whether that was possible.
+     * Otherwise it is reconciled like any stopped child, and needs another permit.
+     */
+    private boolean startQueued(LocalChild child, boolean automatic) {
+        if (child.phase() != ChildPhase.QUEUED || this.children.get(child.key()) != child) {
+            return false;
+        }
+        this.member.work().soon(child.key());
+        ChildRecord row = this.registry.view().get(child.key());
+        Claim claim = (row == null || row.isRemoved() || row.isPaused()) ? null : row.claimOf(this.member.self());
+        boolean undecided = this.member.rejoining().isPending() || this.quorums.isSuspended();
+        if (claim == null || claim.epoch() != child.epoch() || undecided || !mayStart(child)) {
+            child.awaitStart();
+            return false;
+        }
+        launch(child, automatic);
+        return true;
+    }
+
+    private void launch(LocalChild child, boolean automatic) {
+        if (child.isArriving()) {
+            this.arrivals.started(child.key());
+        }
+        child.nextIncarnation();
+        this.children.start(child);
+        if (automatic) {
             this.member
                 .publishEvent(new ProcessHubEvent.ChildRestarted(child.key(), child.epoch(), child.incarnation()));
         }
@@ -206,9 +261,12 @@ final class Restarts {
         ChildSpec spec = row.spec();
         LocalChild child = new LocalChild(row, claim, policy(spec),
                 this.registry.calls().taken(spec.key(), claim.epoch()));
-        this.arrivals.started(spec.key());
         boolean arriving = child.isArriving();
-        if (this.quarantine.holds(child, claim)) {
+        boolean held = this.quarantine.holds(child, claim);
+        if (held || !enqueue(child, false)) {
+            this.arrivals.started(spec.key());
+        }
+        if (held) {
             // The child is held back. Report its move as complete anyway, so that the
             // previous member does not wait for it.
             this.arrivals.up(spec.key(), arriving);
@@ -243,7 +301,7 @@ final class Restarts {
      * Begin a requested restart. The new incarnation starts once the thread has ended.
      */
     void beginRestart(LocalChild child) {
-        child.resetRestartHistory();
+        child.requestRestart();
         child.clearMark();
         if (child.isRunningOrFreezing()) {
             this.children.stop(child);

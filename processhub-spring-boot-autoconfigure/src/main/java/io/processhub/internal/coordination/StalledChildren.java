@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * Each member reports the children that it has claimed. The oldest member also reports
  * those that no member has claimed. Children that are parked or waiting for a restart are
- * left to their restart policy.
+ * left to their restart policy, and those that wait for their turn under a start limit
+ * are not stalled either.
  */
 final class StalledChildren {
 
@@ -50,16 +51,20 @@ final class StalledChildren {
 
     private final Roles roles;
 
+    private final StartLimits limits;
+
     private Map<ChildKey, Stall> stalls = new TreeMap<>();
 
     private volatile Map<StallStep, Integer> counts = Map.of();
 
-    StalledChildren(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum, Roles roles) {
+    StalledChildren(LocalMember member, LocalChildren children, Registry registry, QuorumProtocol quorum, Roles roles,
+            StartLimits limits) {
         this.member = member;
         this.children = children;
         this.registry = registry;
         this.quorum = quorum;
         this.roles = roles;
+        this.limits = limits;
     }
 
     private static final class Stall {
@@ -137,7 +142,11 @@ final class StalledChildren {
         if (child != null && child.phase() == ChildPhase.STOPPING) {
             return StallStep.STOP;
         }
-        boolean waitsHere = claim != null && (child == null || child.phase() == ChildPhase.STOPPED);
+        if (child != null && child.phase() == ChildPhase.QUEUED && !this.quorum.status().isMissing()) {
+            return this.limits.isIssuerSilent(row.spec().type()) ? StallStep.PERMIT : null;
+        }
+        boolean waitsHere = claim != null
+                && (child == null || child.phase() == ChildPhase.STOPPED || child.phase() == ChildPhase.QUEUED);
         if (!waitsHere && !isUnclaimed(row)) {
             return null;
         }

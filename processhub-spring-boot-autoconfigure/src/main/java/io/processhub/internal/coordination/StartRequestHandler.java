@@ -68,12 +68,14 @@ final class StartRequestHandler {
 
     private final FirstSync firstSync;
 
+    private final StartLimits limits;
+
     private final Map<ChildKey, Deque<Order>> orders = new HashMap<>();
 
     StartRequestHandler(LocalMember member, LocalChildren children, MapCalls calls, QuorumProtocol quorum,
-            StrategyCalls strategies, Roles roles, LeaseTimes times, FirstSync firstSync) {
+            StrategyCalls strategies, Roles roles, LeaseTimes times, FirstSync firstSync, StartLimits limits) {
         this.firstSync = firstSync;
-
+        this.limits = limits;
         this.member = member;
         this.children = children;
         this.calls = calls;
@@ -262,8 +264,9 @@ final class StartRequestHandler {
     /** Return whether the response must wait until the local bean has been created. */
     private boolean isAwaited(Order order, ChildRecord row) {
         LocalChild child = this.children.get(row.key());
-        return (order.awaitBuilt || this.member.now().isBefore(order.pacedUntil))
-                && row.claimOf(this.member.self()) != null && (child == null || !child.isUp());
+        boolean paced = this.member.now().isBefore(order.pacedUntil) && !this.limits.isLimited(row.spec().type());
+        return (order.awaitBuilt || paced) && row.claimOf(this.member.self()) != null
+                && (child == null || !child.isUp());
     }
 
     /**

@@ -7,13 +7,11 @@ import io.processhub.coordination.RecoverySettings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the rate of takeovers. It admits none until no member has joined for the
- * configured <em>settling time</em>, and then a fixed number per second. Unused permits
- * expire after 100 ms, which prevents bursts.
+ * Limits the rate at which this member claims restored children. It admits none until no
+ * member has joined for the configured <em>settling time</em>, and then a fixed number
+ * per second.
  */
 final class TakeoverRateLimiter {
-
-    private static final Duration SLICE = Duration.ofMillis(100);
 
     /** The maximum total wait, as a multiple of the settling time. */
     private static final int MAX_SETTLE_FACTOR = 4;
@@ -26,11 +24,11 @@ final class TakeoverRateLimiter {
 
     private Instant latest = Instant.MAX;
 
-    /** The time up to which permits have been consumed. */
-    private Instant spent = Instant.MIN;
+    private final RateLimiter limiter;
 
     TakeoverRateLimiter(RecoverySettings settings) {
         this.settings = settings;
+        this.limiter = new RateLimiter(Duration.ofSeconds(1).dividedBy(settings.rate()), Instant.MIN);
     }
 
     /** Record the cluster size. Each additional member restarts the settling time. */
@@ -50,7 +48,7 @@ final class TakeoverRateLimiter {
         if (available(now) == 0) {
             return false;
         }
-        this.spent = begin(now).plus(share());
+        this.limiter.acquire(1, now);
         return true;
     }
 
@@ -59,21 +57,12 @@ final class TakeoverRateLimiter {
         if (this.opensAt == null || now.isBefore(this.opensAt)) {
             return 0;
         }
-        return (int) Math.max(0, Duration.between(begin(now), now).dividedBy(share()));
-    }
-
-    private Instant begin(Instant now) {
-        Instant earliest = now.minus((share().compareTo(SLICE) > 0) ? share() : SLICE);
-        return this.spent.isBefore(earliest) ? earliest : this.spent;
-    }
-
-    private Duration share() {
-        return Duration.ofSeconds(1).dividedBy(this.settings.rate());
+        return this.limiter.available(now);
     }
 
     /** Return when to check for permits again. */
     Instant next(Instant now) {
-        Instant soon = now.plus(SLICE);
+        Instant soon = now.plus(RateLimiter.SLICE);
         return (this.opensAt != null && soon.isBefore(this.opensAt)) ? this.opensAt : soon;
     }
 

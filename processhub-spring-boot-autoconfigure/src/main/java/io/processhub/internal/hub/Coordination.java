@@ -9,6 +9,7 @@ import io.processhub.Quorum;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EffectiveSettings;
+import io.processhub.internal.protocol.SharedSettings;
 import io.processhub.internal.registry.RegistryView;
 
 /** A worker's coordinator, as seen from outside its event loop. */
@@ -17,8 +18,9 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
 
     static Coordination of(HubSetup setup, Member self, InstantSource clock, long firstNumber) {
         RegistryView records = new RegistryView();
-        HubCoordinator coordinator = new HubCoordinator(setup.settings(), self, records, setup.listener()::wants,
-                firstNumber);
+        SharedSettings shared = setup.settings().shared().withStartIntervals(setup.types().startIntervals());
+        HubCoordinator coordinator = new HubCoordinator(setup.settings().with(shared), self, records,
+                setup.listener()::wants, firstNumber);
         GuardedStrategies strategies = new GuardedStrategies(coordinator.effectiveSettings());
         return new Coordination(coordinator, new HubLoop(setup.hubId(), coordinator, clock),
                 new Ownership(strategies, strategies, records, coordinator::load),

@@ -63,6 +63,7 @@ final class Departure {
         if (!this.handedOver) {
             this.handedOver = true;
             leave("a stop was requested");
+            this.member.view().post(new CoordinatorInput.DrainTimeout(timeout));
             this.drain.await(timeout);
         }
     }

@@ -368,9 +368,15 @@ public final class MoveQueue {
         return this.waiting.size();
     }
 
-    /** Begin the next moves, regardless of their targets. */
-    public List<ChildKey> begin(int count) {
-        return begin(this.waiting.stream().limit(count).toList());
+    /**
+     * Begin the next moves, regardless of how many children their targets have received.
+     * @param permitted decides last whether the move of a child to a member begins
+     */
+    public List<ChildKey> begin(int count, BiPredicate<ChildKey, MemberId> permitted) {
+        return begin(this.waiting.stream().filter((key) -> {
+            MemberId target = this.targets.get(key);
+            return target == null || permitted.test(key, target);
+        }).limit(count).toList());
     }
 
     /**
@@ -378,8 +384,9 @@ public final class MoveQueue {
      * and children are down while they wait for it to warm up. It therefore receives few
      * children at first, and more as they start.
      * @param slow the children that are slow to stop, which do not count toward the limit
+     * @param permitted as for {@link #begin(int, BiPredicate)}
      */
-    public List<ChildKey> beginSlowly(int count, Set<ChildKey> slow) {
+    public List<ChildKey> beginSlowly(int count, Set<ChildKey> slow, BiPredicate<ChildKey, MemberId> permitted) {
         if (this.waiting.isEmpty() && this.moving.isEmpty() && this.away.isEmpty()) {
             this.arrivals.clear();
             this.unresponsive.clear();
@@ -387,14 +394,17 @@ public final class MoveQueue {
         Map<MemberId, Integer> onTheirWay = new HashMap<>();
         this.moving.forEach((key, move) -> count(onTheirWay, slow.contains(key) ? null : move.target()));
         this.away.values().forEach((child) -> count(onTheirWay, child.target()));
-        return begin(this.waiting.stream().filter((key) -> {
-            MemberId target = this.targets.get(key);
-            return target == null || count(onTheirWay, target) <= room(target);
-        }).limit(count).toList());
+        return begin(count, (key, target) -> {
+            boolean begins = onTheirWay.getOrDefault(target, 0) < room(target) && permitted.test(key, target);
+            count(onTheirWay, begins ? target : null);
+            return begins;
+        });
     }
 
-    private static int count(Map<MemberId, Integer> children, @Nullable MemberId target) {
-        return (target == null) ? 0 : children.merge(target, 1, Integer::sum);
+    private static void count(Map<MemberId, Integer> children, @Nullable MemberId target) {
+        if (target != null) {
+            children.merge(target, 1, Integer::sum);
+        }
     }
 
     private int room(MemberId target) {

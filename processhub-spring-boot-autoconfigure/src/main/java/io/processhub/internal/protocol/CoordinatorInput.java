@@ -326,6 +326,10 @@ public sealed interface CoordinatorInput {
 
     }
 
+    /** This draining member stops after the given time, even if it still has children. */
+    record DrainTimeout(Duration timeout) implements CoordinatorInput {
+    }
+
     /**
      * A request to cordon or uncordon this member. A cordoned member retains its children
      * but accepts no new ones.

@@ -44,7 +44,9 @@ public final class EffectiveSettings {
     }
 
     private void introduce() {
-        this.member.membership().profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, true));
+        this.member.membership()
+            .profile(this.member.self(),
+                    new MemberProfile(this.own.values(), this.pause, true, this.own.startIntervals()));
     }
 
     /** Return the strategies that all members currently use. */

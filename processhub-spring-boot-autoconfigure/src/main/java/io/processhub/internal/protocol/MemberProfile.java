@@ -1,5 +1,6 @@
 package io.processhub.internal.protocol;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,14 +16,18 @@ import org.jspecify.annotations.Nullable;
  * @param pause the latest request to pause or resume moves that the member knows, or
  * {@code null} if it is unknown
  * @param hostsRanges {@code true} in every supported version
+ * @param startIntervals the time between two starts for each child type that the member
+ * limits, or {@code null} if its version has no start limits
  */
-public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause, boolean hostsRanges) {
+public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause, boolean hostsRanges,
+        @Nullable Map<String, Duration> startIntervals) {
 
     /** The profile of a member that has not sent one. */
-    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false);
+    public static final MemberProfile NONE = new MemberProfile(Map.of(), null, false, null);
 
     public MemberProfile {
         settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+        startIntervals = (startIntervals != null) ? Collections.unmodifiableMap(new TreeMap<>(startIntervals)) : null;
     }
 
 }

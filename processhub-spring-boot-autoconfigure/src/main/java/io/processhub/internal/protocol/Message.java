@@ -23,7 +23,8 @@ public sealed interface Message
         Message.Rebalance, Message.Refresh, Message.Operate, Message.PrepareChildren, Message.ChildrenPrepared,
         Message.Arrived, Message.Records, Message.GossipRecords, Message.Digest, Message.SyncRequest, Message.SyncEnd,
         Message.Load, Message.Takeovers, Message.PollSource, Message.SourcePolled, Message.Watching, Message.Stalls,
-        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, VotingMessage, CallMessage, EntityMessage {
+        Message.PollWorker, Message.WorkerStatus, Message.RegistryBuckets, Message.StartPermitRequest,
+        Message.StartPermits, Message.PermittedMoves, VotingMessage, CallMessage, EntityMessage {
 
     /**
      * The protocol version that this release announces, and the oldest that it works
@@ -338,6 +339,31 @@ public sealed interface Message
      * @param more whether further buckets differ
      */
     record RegistryBuckets(List<Long> buckets, List<ChildRecord> records, boolean more) implements Message {
+    }
+
+    /**
+     * Requests permits to start children of a type that has a start limit. It replaces
+     * the sender's previous request for that type.
+     *
+     * @param replyTo the requesting node
+     */
+    record StartPermitRequest(String replyTo, long request, String type, int count) implements Message {
+    }
+
+    /**
+     * The response to {@link StartPermitRequest}.
+     *
+     * @param count the number of permits, or 0 if the request is still waiting
+     */
+    record StartPermits(long request, String type, int count) implements Message {
+    }
+
+    /** Names children that are about to move to the receiver, and have a start permit. */
+    record PermittedMoves(List<ChildKey> keys) implements Message {
+
+        public PermittedMoves {
+            keys = List.copyOf(keys);
+        }
     }
 
 }

@@ -1,5 +1,6 @@
 package io.processhub.internal.protocol;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -11,8 +12,11 @@ import java.util.function.Function;
  * @param reader creates the strategies that another member's values specify; throws a
  * runtime exception, such as {@link IllegalArgumentException}, if they are not available
  * on this member
+ * @param startIntervals the time between two starts for each child type with a start
+ * limit
  */
-public record SharedSettings(Map<String, String> values, Function<Map<String, String>, OwnerStrategies> reader) {
+public record SharedSettings(Map<String, String> values, Function<Map<String, String>, OwnerStrategies> reader,
+        Map<String, Duration> startIntervals) {
 
     /** The settings of a member that reports none. */
     public static final SharedSettings NONE = new SharedSettings(Map.of(), (values) -> {
@@ -21,6 +25,15 @@ public record SharedSettings(Map<String, String> values, Function<Map<String, St
 
     public SharedSettings {
         values = Map.copyOf(values);
+        startIntervals = Map.copyOf(startIntervals);
+    }
+
+    public SharedSettings(Map<String, String> values, Function<Map<String, String>, OwnerStrategies> reader) {
+        this(values, reader, Map.of());
+    }
+
+    public SharedSettings withStartIntervals(Map<String, Duration> intervals) {
+        return new SharedSettings(this.values, this.reader, intervals);
     }
 
 }

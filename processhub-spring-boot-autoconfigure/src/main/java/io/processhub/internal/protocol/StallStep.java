@@ -23,7 +23,10 @@ public enum StallStep {
     START("their state to be loaded and their bean to be created"),
 
     /** The previous instance of the child has not ended. */
-    STOP("their previous incarnation to end");
+    STOP("their previous incarnation to end"),
+
+    /** The member that issues the start permits of the child's type does not respond. */
+    PERMIT("a start permit from the oldest member that limits their type");
 
     private final String description;
 

@@ -7,6 +7,7 @@ import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -56,10 +57,12 @@ import org.springframework.util.StringUtils;
  * @param stateType the value type of the bean's {@code State}, or null if it has none
  * @param retention the retention of an entity type, or null if it has none
  * @param worksUncalled see {@link ChildTypes#worksUncalled}
+ * @param startInterval the time between two starts in the cluster, or null for no limit
  */
 public record ChildType(String name, String beanName, Class<?> type, ResolvableType declared, ResolvableType argsType,
         ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
-        @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled) {
+        @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled,
+        @Nullable Duration startInterval) {
 
     private static final List<Class<?>> CALLBACK_INTERFACES = List.of(ChildLifecycle.class, RoleAware.class,
             ApplicationListener.class, InitializingBean.class, DisposableBean.class, AutoCloseable.class);
@@ -105,7 +108,34 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
         return new ChildType(name, beanName, type, declared, argsTypeOf(declared), beans, annotation,
                 idleTimeout(annotation, type, beans), stateType(beanName, type, beans),
                 retention(annotation, type, beans),
-                !annotation.idleTimeout().isEmpty() && hasCallbacks(type, beans.getMergedBeanDefinition(beanName)));
+                !annotation.idleTimeout().isEmpty() && hasCallbacks(type, beans.getMergedBeanDefinition(beanName)),
+                startInterval(annotation, type, beans));
+    }
+
+    private static @Nullable Duration startInterval(HubProcess annotation, Class<?> type,
+            ConfigurableListableBeanFactory beans) {
+        String subject = "Child type '" + annotation.value() + "': " + type.getName();
+        if (!annotation.maxStartsPerSecond().isEmpty() && !annotation.idleTimeout().isEmpty()) {
+            throw new HubStartException(
+                    subject + " is an entity type and cannot have maxStartsPerSecond, because calls activate entities.",
+                    "Remove maxStartsPerSecond. To limit the rate of an entity's work, send it messages and set"
+                            + " max-per-second under processhub.messages.receivers.");
+        }
+        try {
+            String text = Objects.toString(beans.resolveEmbeddedValue(annotation.maxStartsPerSecond()), "").strip();
+            if (text.isEmpty()) {
+                return null;
+            }
+            double rate = Double.parseDouble(text);
+            if (!(rate >= 0.1 && rate <= 10_000)) {
+                throw new IllegalArgumentException("'" + text + "' is out of range");
+            }
+            return Duration.ofNanos(Math.round(1e9 / rate));
+        }
+        catch (IllegalArgumentException ex) {
+            throw new HubStartException(subject + " has an invalid maxStartsPerSecond: " + ex.getMessage() + ".",
+                    "Specify a number from 0.1 to 10000, or an empty string for no limit.", ex);
+        }
     }
 
     /**

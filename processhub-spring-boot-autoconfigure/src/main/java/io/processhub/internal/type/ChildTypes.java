@@ -2,7 +2,9 @@ package io.processhub.internal.type;
 
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
@@ -142,6 +144,18 @@ public interface ChildTypes {
     default boolean isPipelined(String type) {
         ChildType known = definition(type);
         return known != null && known.annotation().pipelined();
+    }
+
+    /** Return the time between two starts for each type that has a start limit. */
+    default Map<String, Duration> startIntervals() {
+        Map<String, Duration> intervals = new HashMap<>();
+        for (String name : names()) {
+            ChildType known = definition(name);
+            if (known != null && known.startInterval() != null) {
+                intervals.put(name, known.startInterval());
+            }
+        }
+        return intervals;
     }
 
     /** Return the entity types that implement an interface. */

@@ -38,7 +38,7 @@ class EffectiveSettingsTest {
         MembershipView directory = this.member.membership();
         directory.nodes(new CoordinatorInput.NodesChanged(A.node(), List.of(eldest.node(), A.node())), Instant.EPOCH);
         directory.introduce(eldest, Instant.EPOCH);
-        directory.profile(eldest.id(), new MemberProfile(settings, null, true));
+        directory.profile(eldest.id(), new MemberProfile(settings, null, true, null));
         this.effectiveSettings.membersChanged();
         return this.member.outbox()
             .take((rows) -> List.of())
@@ -79,7 +79,7 @@ class EffectiveSettingsTest {
         this.effectiveSettings.pauseMoves(true);
         assertThat(logged()).singleElement().asString().contains("Moves are paused");
         assertThat(this.effectiveSettings
-            .mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), true))).isTrue();
+            .mergePause(new MemberProfile(Map.of(), new MovePause(Long.MAX_VALUE, true), true, null))).isTrue();
         assertThat(this.effectiveSettings.areMovesPaused()).isTrue();
         assertThat(logged()).isEmpty();
     }
@@ -87,10 +87,10 @@ class EffectiveSettingsTest {
     /** Joining members also receive pauses that ended long ago. */
     @Test
     void endedPauseIsNotLogged() {
-        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true)))
+        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(5, false), true, null)))
             .isTrue();
         assertThat(logged()).isEmpty();
-        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true)))
+        assertThat(this.effectiveSettings.mergePause(new MemberProfile(Map.of(), new MovePause(4, true), true, null)))
             .isFalse();
         assertThat(this.effectiveSettings.areMovesPaused()).isFalse();
     }

@@ -145,6 +145,7 @@ final class SimChildren {
 
     void start(Effect.StartChild start) {
         SimChild child = new SimChild(start);
+        this.simulation.starts().add(this.scheduler.now());
         this.changes++;
         this.simulation.trace(child.key(), this.node.name(), "starts " + child);
         this.limits.remove(child.key());

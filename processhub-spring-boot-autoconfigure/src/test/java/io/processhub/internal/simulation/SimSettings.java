@@ -42,6 +42,8 @@ final class SimSettings {
 
     private boolean differing;
 
+    private Map<String, Duration> startIntervals = Map.of();
+
     private Member.Application application = Member.Application.UNKNOWN;
 
     private Duration clocksOff = Duration.ofSeconds(2);
@@ -124,7 +126,12 @@ final class SimSettings {
                 withFaults(PartitionToleranceStrategy.class, this.tolerance), this.lease, this.restart,
                 HubSettings.HELLO_INTERVAL, HubSettings.RETRY_DELAY,
                 (this.bug == Bug.NO_TOMBSTONES) ? Duration.ZERO : this.tombstoneRetention)
-            .with(shared(name));
+            .with(shared(name).withStartIntervals(this.startIntervals));
+    }
+
+    /** Set the time between two starts of ordinary children that new members announce. */
+    void limitStarts(@Nullable Duration interval) {
+        this.startIntervals = (interval != null) ? Map.of("worker", interval) : Map.of();
     }
 
     private <T> T withFaults(Class<T> contract, T strategy) {

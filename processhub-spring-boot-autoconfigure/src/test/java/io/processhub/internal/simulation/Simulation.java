@@ -1,6 +1,7 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,8 @@ final class Simulation {
     private final SimClient client;
 
     private final List<String> trace = new ArrayList<>();
+
+    private final List<Instant> starts = new ArrayList<>();
 
     private int named;
 
@@ -147,6 +150,11 @@ final class Simulation {
 
     EntityAudit entityAudit() {
         return this.entityAudit;
+    }
+
+    /** Return the times at which members have started children. */
+    List<Instant> starts() {
+        return this.starts;
     }
 
     VoterSetTracker voterSets() {
