@@ -100,13 +100,15 @@ class UpstreamClusterTest {
     @Test
     @Tag("long")
     void recoveryAfterAFullRestartKeepsToTheLimit() {
-        try (TestApplications applications = TestApplications.withPreset(H2Databases.url(), "feed.starts=50")) {
-            List<Class<?>> sources = List.of(TestApplications.Plain.class, TestApplications.Database.class, Feed.class);
-            Children.start(applications.start(sources).getBean(ProcessHubTemplate.class), feeds(150));
+        String database = H2Databases.url();
+        List<Class<?>> sources = List.of(TestApplications.Plain.class, TestApplications.Database.class, Feed.class);
+        try (TestApplications before = TestApplications.withPreset(database, "feed.starts=")) {
+            Children.start(before.start(sources).getBean(ProcessHubTemplate.class), feeds(150));
             await().until(() -> attempts.size() == 150);
-            applications.close();
-            attempts.clear();
-            applications.start(sources);
+        }
+        attempts.clear();
+        try (TestApplications after = TestApplications.withPreset(database, "feed.starts=50")) {
+            after.start(sources);
             await().until(() -> attempts.size() == 150);
             assertWithinLimit(attempts);
         }

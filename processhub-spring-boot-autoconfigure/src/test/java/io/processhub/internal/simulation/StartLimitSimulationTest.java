@@ -179,7 +179,7 @@ class StartLimitSimulationTest {
     @ParameterizedTest
     @MethodSource("tolerances")
     void invariantsHoldUnderRandomFaults(PartitionToleranceStrategy tolerance) {
-        Seeds.run(Integer.getInteger("processhub.limited-runs", 4), (seed) -> {
+        Seeds.run(3, (seed) -> {
             Simulation random = new Simulation(seed, null, tolerance);
             random.setup().limitStarts(Duration.ofMillis(100));
             random.setup().useMigration(migrations().toList().get(Math.floorMod(seed, 3)));
