@@ -3,7 +3,6 @@ package io.processhub.internal.migration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
@@ -14,8 +13,6 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class MoveQueueTest {
-
-    private static final BiPredicate<ChildKey, MemberId> ANY = (_, _) -> true;
 
     private static final Instant NOW = Instant.EPOCH;
 
@@ -36,35 +33,35 @@ class MoveQueueTest {
     @Test
     void targetGetsOneChildFirstAndTwoMoreForEachArrival() {
         want("a", 100, NEWCOMER);
-        List<ChildKey> first = this.moves.beginSlowly(64, Set.of(), ANY);
+        List<ChildKey> first = this.moves.beginSlowly(64, Set.of(), (_, _) -> true);
         assertThat(first).hasSize(1);
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).isEmpty();
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).isEmpty();
         first.forEach(this::leave);
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).as("before the child has arrived").isEmpty();
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).as("before the child has arrived").isEmpty();
         first.forEach(this.moves::arrived);
-        List<ChildKey> second = this.moves.beginSlowly(64, Set.of(), ANY);
+        List<ChildKey> second = this.moves.beginSlowly(64, Set.of(), (_, _) -> true);
         assertThat(second).hasSize(3);
         second.forEach(this::leave);
         second.forEach(this.moves::arrived);
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).hasSize(9);
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).isEmpty();
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).hasSize(9);
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).isEmpty();
     }
 
     @Test
     void unresponsiveTargetGetsMoreChildrenAfterATimeout() {
         want("a", 100, NEWCOMER);
-        this.moves.beginSlowly(64, Set.of(), ANY).forEach(this::leave);
+        this.moves.beginSlowly(64, Set.of(), (_, _) -> true).forEach(this::leave);
         assertThat(this.moves.away(NOW.plusSeconds(2))).isEqualTo(1);
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).isEmpty();
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).isEmpty();
         assertThat(this.moves.away(NOW.plusSeconds(3))).isZero();
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).hasSize(3);
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).hasSize(3);
     }
 
     @Test
     void oneMemberDoesNotWaitForAnother() {
         want("a", 10, NEWCOMER);
         want("b", 10, new MemberId("other"));
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).extracting((key) -> key.value().charAt(0))
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).extracting((key) -> key.value().charAt(0))
             .containsExactlyInAnyOrder('a', 'b');
     }
 
@@ -72,20 +69,20 @@ class MoveQueueTest {
     void neverStartsMoreMovesThanTheStrategyAdmits() {
         want("a", 10, NEWCOMER);
         want("b", 10, new MemberId("other"));
-        assertThat(this.moves.beginSlowly(1, Set.of(), ANY)).hasSize(1);
-        assertThat(this.moves.begin(5, ANY)).hasSize(5);
+        assertThat(this.moves.beginSlowly(1, Set.of(), (_, _) -> true)).hasSize(1);
+        assertThat(this.moves.begin(5, (_, _) -> true)).hasSize(5);
     }
 
     @Test
     void arrivalsFromAnEarlierRedistributionDoNotCount() {
         want("a", 1, NEWCOMER);
-        this.moves.beginSlowly(64, Set.of(), ANY).forEach((key) -> {
+        this.moves.beginSlowly(64, Set.of(), (_, _) -> true).forEach((key) -> {
             leave(key);
             this.moves.arrived(key);
         });
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).isEmpty();
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).isEmpty();
         want("b", 10, NEWCOMER);
-        assertThat(this.moves.beginSlowly(64, Set.of(), ANY)).hasSize(1);
+        assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).hasSize(1);
     }
 
 }

@@ -20,6 +20,7 @@ import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Replication;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -178,6 +179,7 @@ class StartLimitSimulationTest {
 
     @ParameterizedTest
     @MethodSource("tolerances")
+    @Tag("long")
     void invariantsHoldUnderRandomFaults(PartitionToleranceStrategy tolerance) {
         Seeds.run(3, (seed) -> {
             Simulation random = new Simulation(seed, null, tolerance);
