@@ -336,9 +336,10 @@ final class Quarantine {
     private void check() {
         this.checkScheduled = false;
         // The turn of a suspect begins only when it has received its start permit.
+        Set<LocalChild> group = Set.copyOf(this.onTrial);
         this.children.all()
             .filter((child) -> child.phase() == ChildPhase.QUEUED
-                    && (this.onTrial.contains(child) || this.history.recentCrashes(child.key()) >= 2))
+                    && (group.contains(child) || this.history.recentCrashes(child.key()) >= 2))
             .forEach(this::extendTurn);
         if (!this.member.now().isBefore(this.turnEnds)) {
             this.onTrial.forEach(this::acquit);
