@@ -237,7 +237,7 @@ final class Children {
 
     }
 
-    @HubProcess("job")
+    @HubProcess(value = "job", maxStartsPerSecond = "${test.starts-per-second}")
     record Job(State<History> state, Worker worker) implements ChildProcess<Work> {
 
         @Override

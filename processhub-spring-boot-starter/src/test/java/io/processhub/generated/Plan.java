@@ -38,7 +38,7 @@ record Plan(long seed, List<Enum<?>> choices) {
 
         PRESET, ROLE_IDLE_TIMEOUT, SYNCHRONOUS_STANDBY, OWN_SCHEMA, OWN_DATA_SOURCE, SOCKET_TIMEOUT, VERSIONS,
 
-        SECOND_MEMBER, SHORT_IDLE_TIMEOUT,
+        START_LIMIT, SECOND_MEMBER, SHORT_IDLE_TIMEOUT,
 
         /** One call of each slow method outlasts the hub's timeouts for the database. */
         LONG_WAITS

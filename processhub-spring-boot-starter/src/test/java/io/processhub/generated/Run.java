@@ -93,21 +93,20 @@ final class Run implements AutoCloseable {
     }
 
     private List<String> properties(Path journal) {
-        List<String> properties = new ArrayList<>(
-                List.of("spring.main.web-application-type=none", "spring.datasource.url=" + this.database.url(),
-                        "spring.datasource.hikari.minimum-idle=0",
-                        "spring.autoconfigure.exclude="
-                                + (this.plan.has(Access.JPA) ? "" : HibernateJpaAutoConfiguration.class.getName()),
-                        "processhub.durability.initialize-schema=always",
-                        "processhub.durability.table-prefix=" + this.database.tablePrefix(),
-                        this.plan.has(Setting.PRESET) ? "processhub.preset=database"
-                                : "processhub.durability.store=jdbc",
-                        "processhub.cluster.bind-address=127.0.0.1", "test.journal=" + journal,
-                        "test.schedules=" + this.plan.has(Feature.SCHEDULES),
-                        "test.own-data-source=" + this.plan.has(Setting.OWN_DATA_SOURCE),
-                        "test.idle-timeout=" + (this.plan.has(Setting.SHORT_IDLE_TIMEOUT) ? "200ms" : "10m"),
-                        // The manual names these for slow methods and for schedules.
-                        "processhub.calls.blocked-after=1m", "logging.level.io.processhub.HubScheduled=error"));
+        List<String> properties = new ArrayList<>(List.of("spring.main.web-application-type=none",
+                "spring.datasource.url=" + this.database.url(), "spring.datasource.hikari.minimum-idle=0",
+                "spring.autoconfigure.exclude="
+                        + (this.plan.has(Access.JPA) ? "" : HibernateJpaAutoConfiguration.class.getName()),
+                "processhub.durability.initialize-schema=always",
+                "processhub.durability.table-prefix=" + this.database.tablePrefix(),
+                this.plan.has(Setting.PRESET) ? "processhub.preset=database" : "processhub.durability.store=jdbc",
+                "processhub.cluster.bind-address=127.0.0.1", "test.journal=" + journal,
+                "test.starts-per-second=" + (this.plan.has(Setting.START_LIMIT) ? "5" : ""),
+                "test.schedules=" + this.plan.has(Feature.SCHEDULES),
+                "test.own-data-source=" + this.plan.has(Setting.OWN_DATA_SOURCE),
+                "test.idle-timeout=" + (this.plan.has(Setting.SHORT_IDLE_TIMEOUT) ? "200ms" : "10m"),
+                // The manual names these for slow methods and for schedules.
+                "processhub.calls.blocked-after=1m", "logging.level.io.processhub.HubScheduled=error"));
         properties.add("processhub.lease-duration=" + (this.plan.isDisruptive() ? "1s" : "5s"));
         if (this.plan.has(Event.PAUSE)) {
             properties.add("processhub.cluster.heartbeat-timeout=" + (this.plan.has(Setting.PRESET) ? "15s" : "5s"));

@@ -1,5 +1,6 @@
 package io.processhub.internal.coordination;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -13,6 +14,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.registry.MapCalls;
 import io.processhub.internal.restart.QuarantineMark;
+import io.processhub.internal.restart.RecoveryMark;
 import io.processhub.restart.ExitReason;
 import io.processhub.restart.RestartDecision;
 import io.processhub.restart.RestartHistory;
@@ -57,7 +59,11 @@ final class LocalChild {
 
     private int incarnation;
 
-    private Instant startedAt;
+    /** When the current incarnation began to run. Relevant only if it is up. */
+    private Instant upSince = Instant.EPOCH;
+
+    /** Whether the current incarnation was queued and has not had a thread yet. */
+    private boolean unstarted;
 
     private boolean up;
 
@@ -103,7 +109,7 @@ final class LocalChild {
      * Create the state of a child that is about to be started.
      * @param taken {@code null} if another member transferred the child to this member
      */
-    LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, MapCalls.@Nullable Taken taken, Instant now) {
+    LocalChild(ChildRecord row, Claim claim, RestartPolicy policy, MapCalls.@Nullable Taken taken) {
         this.arriving = taken == null;
         this.stoppedAt = (taken != null) ? taken.stoppedAt() : 0;
         this.spec = row.spec();
@@ -117,7 +123,6 @@ final class LocalChild {
         this.policy = policy;
         this.incarnation = claim.incarnation();
         this.error = claim.error();
-        this.startedAt = now;
     }
 
     ChildKey key() {
@@ -250,7 +255,8 @@ final class LocalChild {
         return this.arriving;
     }
 
-    void markUp() {
+    void markUp(Instant now) {
+        this.upSince = now;
         this.up = true;
         this.overdue = false;
         this.arriving = false;
@@ -318,7 +324,7 @@ final class LocalChild {
      */
     void offer() {
         this.offered = true;
-        if (this.phase == ChildPhase.WAITING) {
+        if (this.phase == ChildPhase.WAITING || this.phase == ChildPhase.QUEUED) {
             this.phase = ChildPhase.STOPPED;
         }
     }
@@ -369,6 +375,18 @@ final class LocalChild {
         this.relocationPending = false;
     }
 
+    /** Record that the child waits for a permit to start. */
+    void queue() {
+        this.unstarted |= this.phase == ChildPhase.RUNNING;
+        this.phase = ChildPhase.QUEUED;
+        this.overdue = false;
+    }
+
+    /** Return whether the child is creating its bean, or has only just been queued. */
+    boolean isStarting() {
+        return (this.phase == ChildPhase.QUEUED) ? !this.overdue : this.phase == ChildPhase.RUNNING && !this.up;
+    }
+
     /** Return whether the child cannot run on this member and should be relocated. */
     boolean needsRelocation() {
         return this.relocationPending;
@@ -394,6 +412,15 @@ final class LocalChild {
     boolean hasRecovered(int incarnation) {
         return this.error != null && QuarantineMark.of(this.error) == null && this.incarnation == incarnation
                 && this.phase == ChildPhase.RUNNING && this.up;
+    }
+
+    /** See {@link RestartHistory#recoveryTime()}. */
+    Duration recoveryTime() {
+        return (this.history != null) ? this.history.recoveryTime() : Duration.ZERO;
+    }
+
+    void markRecovering() {
+        this.error = RecoveryMark.addTo(Objects.requireNonNull(this.error));
     }
 
     void clearError() {
@@ -429,14 +456,21 @@ final class LocalChild {
      * it started.
      */
     boolean completedQuickly(ExitReason reason, Instant now) {
-        return reason instanceof ExitReason.Completed && this.startedAt.isAfter(now.minus(this.policy.within()));
+        return reason instanceof ExitReason.Completed && runningSince(now).isAfter(now.minus(this.policy.within()));
     }
 
-    void resetRestartHistory() {
+    /** Loading the state and creating the bean do not count as running. */
+    private Instant runningSince(Instant now) {
+        return this.up ? this.upSince : now;
+    }
+
+    /** Reset the restart history, and make the next start a new incarnation. */
+    void requestRestart() {
+        this.unstarted = false;
         this.history = null;
     }
 
-    void nextIncarnation(Instant now) {
+    void nextIncarnation() {
         this.phase = ChildPhase.RUNNING;
         this.args = this.spec.args();
         this.freezeRejected = false;
@@ -444,9 +478,9 @@ final class LocalChild {
         this.renewal = 0;
         this.nextPauseAttempt = null;
         this.startEpoch = this.claim.epoch();
-        this.incarnation++;
+        this.incarnation += this.unstarted ? 0 : 1;
+        this.unstarted = false;
         this.claimChangePending = false;
-        this.startedAt = now;
         this.up = false;
         this.overdue = false;
     }
@@ -472,7 +506,7 @@ final class LocalChild {
         if (this.history == null) {
             this.history = new RestartHistory(this.policy, key().value().hashCode());
         }
-        RestartDecision decision = this.history.onExit(reason, this.startedAt, now);
+        RestartDecision decision = this.history.onExit(reason, runningSince(now), now);
         this.phase = ChildPhase.after(decision);
         this.error = decision.errorAfter(reason, this.error);
         this.ending = (this.phase == ChildPhase.COMPLETED && reason instanceof ExitReason.Failed failure)

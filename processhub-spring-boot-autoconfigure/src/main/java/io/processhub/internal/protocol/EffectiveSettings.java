@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 import io.processhub.Member;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes all members use the same strategies while their settings differ, as they do
@@ -31,8 +30,6 @@ public final class EffectiveSettings {
 
     private volatile MovePause pause = MovePause.NONE;
 
-    private LimitMessage.@Nullable Limits limits;
-
     /**
      * Create an instance for a member that has not seen any other member yet.
      * @param strategies the strategies for this member's own settings
@@ -48,13 +45,8 @@ public final class EffectiveSettings {
 
     private void introduce() {
         this.member.membership()
-            .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, true, this.limits));
-    }
-
-    /** Include the limits of messages in this member's profile, before it starts. */
-    public void announce(LimitMessage.Limits own) {
-        this.limits = own;
-        introduce();
+            .profile(this.member.self(), new MemberProfile(this.own.values(), this.pause, true,
+                    this.own.startIntervals(), new LimitMessage.Limits(this.own.messageLimits())));
     }
 
     /** Return the strategies that all members currently use. */

@@ -121,7 +121,7 @@ class FairQueueTest {
                     Lane.position(time, Long.toString(this.random.nextLong())));
             this.table
                 .computeIfAbsent(lane,
-                        (_) -> new TreeSet<>(Comparator.comparingLong(Row::position).thenComparing(Row::number)))
+                        (_) -> new TreeSet<>(Comparator.comparingLong(Row::position).thenComparingInt(Row::number)))
                 .add(row);
             this.inboxes.computeIfAbsent(List.of(receiver, lane), (_) -> new ArrayDeque<>(1)).add(row);
         }
@@ -131,7 +131,7 @@ class FairQueueTest {
             List<Row> all = new ArrayList<>(this.table.values()
                 .stream()
                 .flatMap(Set::stream)
-                .sorted(Comparator.comparing(Row::number))
+                .sorted(Comparator.comparingInt(Row::number))
                 .toList());
             Collections.shuffle(all, this.random);
             all.forEach((row) -> this.queue.found(new Flow("mail", row.lane()), Lane.timeOf(row.position()),
