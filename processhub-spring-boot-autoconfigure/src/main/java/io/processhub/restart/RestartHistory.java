@@ -15,8 +15,8 @@ import io.processhub.internal.time.Backoff;
  * Tracks the restarts of one child on one member. The delay grows with each restart, and
  * is reset once an incarnation has run for the policy's {@code within} window. An
  * incarnation that fails must also have run twice as long as each that failed since the
- * last reset, because it may only have been waiting for the same timeout. Five minutes,
- * or the maximum delay if that is longer, always satisfy this second condition.
+ * last reset, because it may only have been waiting for the same timeout. Two minutes always satisfy this
+ * second condition, so that a connection that ends periodically is restored at once.
  * <p>
  * A child is parked when its {@link RestartPolicy} calls for a restart and it has already
  * been restarted {@code maxRestarts} times within that window. The default delays prevent
@@ -31,7 +31,7 @@ import io.processhub.internal.time.Backoff;
 public final class RestartHistory {
 
     /** How long an incarnation must run to count as healthy after any failure. */
-    private static final Duration HEALTHY_RUN = Duration.ofMinutes(5);
+    private static final Duration HEALTHY_RUN = Duration.ofMinutes(2);
 
     private final RestartPolicy policy;
 
@@ -79,7 +79,7 @@ public final class RestartHistory {
     }
 
     private void recordRun(Duration run, boolean failed) {
-        Duration failedRun = (failed && run.compareTo(healthyRun()) < 0) ? run : Duration.ZERO;
+        Duration failedRun = (failed && run.compareTo(HEALTHY_RUN) < 0) ? run : Duration.ZERO;
         boolean outlasted = !failed || run.compareTo(timeToOutlast(max(this.firstRun, this.longestRetry))) >= 0;
         if (this.attempt == 0 || outlasted && run.compareTo(this.policy.within()) >= 0) {
             this.attempt = 0;
@@ -101,11 +101,7 @@ public final class RestartHistory {
     }
 
     private Duration timeToOutlast(Duration run) {
-        return Collections.min(List.of(run.multipliedBy(2), healthyRun()));
-    }
-
-    private Duration healthyRun() {
-        return max(HEALTHY_RUN, this.policy.backoff().max());
+        return Collections.min(List.of(run.multipliedBy(2), HEALTHY_RUN));
     }
 
     private static Duration max(Duration one, Duration other) {

@@ -5,6 +5,7 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <em>permit</em>.
  * <p>
  * Members announce their limits in their profiles, and the lowest one applies. The oldest
- * member that announces a limit for a type is its {@link PermitIssuer}. A member has one
+ * member that announces a limit for a type, and is not leaving, is its {@link PermitIssuer}. A member has one
  * open request per type, and accepts one response to it. Lost and duplicated messages
  * therefore only waste permits, and a paused member cannot collect them.
  * <p>
@@ -98,21 +99,23 @@ final class StartLimits {
         /** How many moves lacked a permit in the latest round of moves. */
         private int moves;
 
+        private boolean movesNext;
+
     }
 
     /** Determine the limits and their issuers. */
     void membersChanged() {
         Map<String, Duration> intervals = new TreeMap<>();
-        Map<String, Member> issuers = new HashMap<>();
+        
         for (Member present : this.member.membership().members()) {
             Objects.requireNonNullElse(announcedBy(present.id()), Map.<String, Duration>of())
                 .forEach((type, interval) -> {
                     intervals.merge(type, interval, (one, other) -> (one.compareTo(other) > 0) ? one : other);
-                    issuers.putIfAbsent(type, present);
+                    
                 });
         }
         intervals.forEach((type, interval) -> update(this.limits.computeIfAbsent(type, (_) -> new Limit()), interval,
-                Objects.requireNonNull(issuers.get(type))));
+                issuerOf(type)));
         for (String type : List.copyOf(this.limits.keySet())) {
             if (!intervals.containsKey(type)) {
                 Limit lifted = Objects.requireNonNull(this.limits.remove(type));
@@ -120,6 +123,17 @@ final class StartLimits {
                 startQueued(lifted, Integer.MAX_VALUE);
             }
         }
+    }
+
+    /** A leaving member may stay listed after its event loop has ended. */
+    private Member issuerOf(String type) {
+        return this.member.membership()
+            .members()
+            .stream()
+            .filter((present) -> announcedBy(present.id()) != null)
+            .min(Comparator.comparing(Member::isLeaving)
+                .thenComparing((present) -> !Objects.requireNonNull(announcedBy(present.id())).containsKey(type)))
+            .orElseThrow();
     }
 
     private @Nullable Map<String, Duration> announcedBy(MemberId id) {
@@ -235,7 +249,13 @@ final class StartLimits {
             return;
         }
         limit.respondedAt = this.member.now();
-        limit.spare = startQueued(limit, permits.count());
+        // Children that keep failing must not take all permits from the moves.
+        int forMoves = 0;
+        for (int i = 0; i < permits.count() && forMoves < limit.moves; i++) {
+            limit.movesNext = !limit.movesNext;
+            forMoves += limit.movesNext ? 1 : 0;
+        }
+        limit.spare = forMoves + startQueued(limit, permits.count() - forMoves);
         if (permits.count() > 0) {
             limit.request = 0;
         }

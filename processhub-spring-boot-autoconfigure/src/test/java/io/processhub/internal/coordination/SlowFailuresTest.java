@@ -25,7 +25,7 @@ class SlowFailuresTest {
     private int incarnation = 1;
 
     @ParameterizedTest
-    @ValueSource(ints = { 5, 30, 60, 130, 299 })
+    @ValueSource(ints = { 5, 30, 60, 119 })
     void delayGrowsAndTheChildIsNotParked(int seconds) {
         assertThat(failAfter(seconds, seconds, seconds, seconds, seconds, seconds)).containsExactly(100, 200, 400, 800,
                 1000, 1000);
@@ -54,8 +54,8 @@ class SlowFailuresTest {
     }
 
     @Test
-    void fiveMinutesAlwaysResetTheDelay() {
-        assertThat(failAfter(299, 299, 300, 300, 86_400)).containsExactly(100, 200, 100, 100, 100);
+    void twoMinutesAlwaysResetTheDelay() {
+        assertThat(failAfter(119, 119, 120, 180, 86_400)).containsExactly(100, 200, 100, 100, 100);
     }
 
     @Test
@@ -79,7 +79,7 @@ class SlowFailuresTest {
 
     @Test
     void errorOfASingleFailureIsClearedQuickly() {
-        failAfter(240);
+        failAfter(100);
         assertThat(error()).isEqualTo("boom");
         pass(2);
         assertThat(error()).isNull();

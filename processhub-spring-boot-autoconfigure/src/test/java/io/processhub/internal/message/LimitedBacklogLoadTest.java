@@ -42,7 +42,7 @@ class LimitedBacklogLoadTest {
     private final TestDatabase database = TestDatabase.postgres();
 
     private final TestApplications cluster = TestApplications.withPreset(this.database.url(),
-            Mailing.LIMIT + "types=mail");
+            Mailing.LIMIT + "types=mail", "processhub.durability.initialize-schema=always");
 
     private int stored;
 
