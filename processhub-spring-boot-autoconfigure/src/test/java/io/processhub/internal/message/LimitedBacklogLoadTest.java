@@ -1,13 +1,16 @@
 package io.processhub.internal.message;
 
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.processhub.HubMessage;
@@ -46,7 +49,8 @@ class LimitedBacklogLoadTest {
 
     private int stored;
 
-    private record Cost(long rowsPerSecond, long heapMegabytes, double percentOfCore) {
+    /** The last figure leaves out the threads of the JVM itself, such as the compilers. */
+ private record Cost(long rowsPerSecond, long heapMegabytes, double percentOfCore, double percentInJavaThreads) {
     }
 
     @AfterEach
@@ -147,7 +151,7 @@ class LimitedBacklogLoadTest {
         await().until(() -> measure("settling").rowsPerSecond() < 20_000);
         Cost paused = measure(count + " paused");
         hub.resumeMessages(PARTNER);
-        Mailing.awaitMore(50);
+        Mailing.awaitMore(150);
         return List.of(paused, measure(count + " at 5 a second"));
     }
 
@@ -160,15 +164,20 @@ class LimitedBacklogLoadTest {
                     Long.class);
         long rowsBefore = rows.getAsLong();
         long cpuBefore = system.getProcessCpuTime();
-        long compilingBefore = ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+        Map<Long, Long> threadsBefore = threadTimes();
         Thread.sleep(WINDOW);
         double cpu = 100.0 * (system.getProcessCpuTime() - cpuBefore) / WINDOW.toNanos();
-        long compiling = ManagementFactory.getCompilationMXBean().getTotalCompilationTime() - compilingBefore;
+        long inThreads = threadTimes().entrySet().stream().mapToLong((thread) -> Math.max(0, thread.getValue() - threadsBefore.getOrDefault(thread.getKey(), 0L))).sum();
         long read = (rows.getAsLong() - rowsBefore) / WINDOW.toSeconds();
         System.gc();
-        Cost cost = new Cost(read, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20, cpu);
-        System.out.printf("%s: %s, including %d ms of compilation%n", state, cost, compiling);
+        Cost cost = new Cost(read, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20, cpu, 100.0 * inThreads / WINDOW.toNanos());
+        System.out.println(state + ": " + cost);
         return cost;
+    }
+
+    private static Map<Long, Long> threadTimes() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        return LongStream.of(threads.getAllThreadIds()).boxed().collect(Collectors.toMap(Function.identity(), threads::getThreadCpuTime));
     }
 
 }
