@@ -15,8 +15,9 @@ import io.processhub.internal.time.Backoff;
  * Tracks the restarts of one child on one member. The delay grows with each restart, and
  * is reset once an incarnation has run for the policy's {@code within} window. An
  * incarnation that fails must also have run twice as long as each that failed since the
- * last reset, because it may only have been waiting for the same timeout. Two minutes always satisfy this
- * second condition, so that a connection that ends periodically is restored at once.
+ * last reset, because it may only have been waiting for the same timeout. Two minutes
+ * always satisfy this second condition, so that a connection that ends periodically is
+ * restored at once.
  * <p>
  * A child is parked when its {@link RestartPolicy} calls for a restart and it has already
  * been restarted {@code maxRestarts} times within that window. The default delays prevent

@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <em>permit</em>.
  * <p>
  * Members announce their limits in their profiles, and the lowest one applies. The oldest
- * member that announces a limit for a type, and is not leaving, is its {@link PermitIssuer}. A member has one
- * open request per type, and accepts one response to it. Lost and duplicated messages
- * therefore only waste permits, and a paused member cannot collect them.
+ * member that announces a limit for a type, and is not leaving, is its
+ * {@link PermitIssuer}. A member has one open request per type, and accepts one response
+ * to it. Lost and duplicated messages therefore only waste permits, and a paused member
+ * cannot collect them.
  * <p>
  * A running child obtains its permit before it begins to move, and passes it to the
  * target, so that it is not down while it waits.
@@ -106,12 +107,12 @@ final class StartLimits {
     /** Determine the limits and their issuers. */
     void membersChanged() {
         Map<String, Duration> intervals = new TreeMap<>();
-        
+
         for (Member present : this.member.membership().members()) {
             Objects.requireNonNullElse(announcedBy(present.id()), Map.<String, Duration>of())
                 .forEach((type, interval) -> {
                     intervals.merge(type, interval, (one, other) -> (one.compareTo(other) > 0) ? one : other);
-                    
+
                 });
         }
         intervals.forEach((type, interval) -> update(this.limits.computeIfAbsent(type, (_) -> new Limit()), interval,

@@ -88,17 +88,23 @@ class StartLimitsTest {
         this.one.receive(new Message.Hello(B.withStatus(Member.Status.DRAINING), true, false, false, true,
                 new MemberProfile(Map.of(), null, true, Map.of("worker", Duration.ofSeconds(1)), null)));
         pass(1);
-        assertThat(this.one.take(Effect.StartChild.class).size() + this.one.sent(A, Message.StartPermitRequest.class).size()).isPositive();
+        assertThat(this.one.take(Effect.StartChild.class).size()
+                + this.one.sent(A, Message.StartPermitRequest.class).size())
+            .isPositive();
     }
 
     @Test
     void waitingStartsLeavePermitsForMoves() {
-        ChildSpec moving = OWN.stream().filter(CoordinatorHarness.ownedBy(C, 40, A, B, C)::contains).findFirst().orElseThrow();
+        ChildSpec moving = OWN.stream()
+            .filter(CoordinatorHarness.ownedBy(C, 40, A, B, C)::contains)
+            .findFirst()
+            .orElseThrow();
         assign(moving, null);
         permit(1);
         CoordinatorHarness.ownedBy(A, 10, A, B, C).forEach((spec) -> assign(spec, null));
         this.one.nodes(C, A, B);
-        this.one.receive(new Message.Hello(C, true, false, false, true, new MemberProfile(Map.of(), null, true, Map.of(), null)));
+        this.one.receive(new Message.Hello(C, true, false, false, true,
+                new MemberProfile(Map.of(), null, true, Map.of(), null)));
         assertThat(permit(2)).hasSize(1);
         assertThat(this.one.endStopped()).hasSize(1);
     }

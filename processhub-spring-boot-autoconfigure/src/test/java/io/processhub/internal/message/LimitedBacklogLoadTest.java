@@ -49,8 +49,10 @@ class LimitedBacklogLoadTest {
 
     private int stored;
 
-    /** The last figure leaves out the threads of the JVM itself, such as the compilers. */
- private record Cost(long rowsPerSecond, long heapMegabytes, double percentOfCore, double percentInJavaThreads) {
+    /**
+     * The last figure leaves out the threads of the JVM itself, such as the compilers.
+     */
+    private record Cost(long rowsPerSecond, long heapMegabytes, double percentOfCore, double percentInJavaThreads) {
     }
 
     @AfterEach
@@ -167,17 +169,23 @@ class LimitedBacklogLoadTest {
         Map<Long, Long> threadsBefore = threadTimes();
         Thread.sleep(WINDOW);
         double cpu = 100.0 * (system.getProcessCpuTime() - cpuBefore) / WINDOW.toNanos();
-        long inThreads = threadTimes().entrySet().stream().mapToLong((thread) -> Math.max(0, thread.getValue() - threadsBefore.getOrDefault(thread.getKey(), 0L))).sum();
+        long inThreads = threadTimes().entrySet()
+            .stream()
+            .mapToLong((thread) -> Math.max(0, thread.getValue() - threadsBefore.getOrDefault(thread.getKey(), 0L)))
+            .sum();
         long read = (rows.getAsLong() - rowsBefore) / WINDOW.toSeconds();
         System.gc();
-        Cost cost = new Cost(read, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20, cpu, 100.0 * inThreads / WINDOW.toNanos());
+        Cost cost = new Cost(read, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20, cpu,
+                100.0 * inThreads / WINDOW.toNanos());
         System.out.println(state + ": " + cost);
         return cost;
     }
 
     private static Map<Long, Long> threadTimes() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        return LongStream.of(threads.getAllThreadIds()).boxed().collect(Collectors.toMap(Function.identity(), threads::getThreadCpuTime));
+        return LongStream.of(threads.getAllThreadIds())
+            .boxed()
+            .collect(Collectors.toMap(Function.identity(), threads::getThreadCpuTime));
     }
 
 }
