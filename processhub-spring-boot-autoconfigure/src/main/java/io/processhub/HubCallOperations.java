@@ -341,8 +341,9 @@ public interface HubCallOperations {
      * after this method has returned, none of them starts on any member. Running messages
      * end, and sending still succeeds.
      * <p>
-     * The pause is stored at once, outside the current transaction, and replaces an
-     * earlier pause with an equal selector. This method blocks.
+     * The pause is stored at once, outside the current transaction, and replaces the
+     * application's earlier pause with an equal selector, but not an operator's. This
+     * method blocks.
      * @param messages the messages to pause
      * @return the pause
      * @throws IllegalArgumentException if no member has the type or the limit

@@ -71,12 +71,15 @@ function bulkActions(context, page) {
   return page?.messages?.[0]?.state === "DEAD" && !type && !group && retryOrDiscardAll(context, search?.trim());
 }
 
+/** A member that only calls does not count the backlog. */
+const unlessCallOnly = (error) => (error.status === 409 ? null : Promise.reject(error));
+
 export const messages = {
   title: () => "Messages",
 
   async load(hub, { state, type, group, search, after }, earlier, summary) {
     return (await summary).messages && Promise.all([read(hub, "messages", { state, type, group, search, after, limit: PAGE_SIZE }),
-      read(hub, "message-pauses"), read(hub, "message-groups", { limit: GROUPS })]);
+      read(hub, "message-pauses"), read(hub, "message-groups", { limit: GROUPS }).catch(unlessCallOnly)]);
   },
 
   render(context, loaded) {

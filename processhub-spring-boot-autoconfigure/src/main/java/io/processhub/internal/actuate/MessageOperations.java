@@ -89,6 +89,10 @@ public record MessageOperations(OperatedHub hub) {
     }
 
     public Groups groups(Query query) {
+        if (this.hub.hub().isCallOnly()) {
+            throw RejectedRequestException
+                .conflict("This member only calls, and does not count the backlog. Send the request to a worker.");
+        }
         GroupBacklogs.Ranking ranking = guarded(() -> this.hub.hub()
             .messages()
             .groups()

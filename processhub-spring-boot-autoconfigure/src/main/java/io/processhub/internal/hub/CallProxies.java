@@ -23,6 +23,7 @@ import io.processhub.StoredEntities;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.message.MessagePauses;
+import io.processhub.internal.message.PauseSet;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.TypedEntities;
 import io.processhub.internal.runtime.EventLoops;
@@ -165,7 +166,10 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
         String by = Requester.current()
             .map(Requester::name)
             .orElseGet(() -> "the application on " + this.hub.localMember().name());
-        MessagePause pause = this.hub.messages().pauses().pause(messages, duration, by);
+        MessagePause pause = this.hub.messages()
+            .pauses()
+            .pause(messages, duration, by, Requester.current().map(Requester::operator).isPresent()
+                    ? PauseSet.Source.OPERATOR : PauseSet.Source.APPLICATION);
         this.hub
             .logRequest("pause the messages of " + messages + ((duration != null) ? " until " + pause.until() : ""));
         if (this.hub.messages().limits().hasEarlierVersion()) {

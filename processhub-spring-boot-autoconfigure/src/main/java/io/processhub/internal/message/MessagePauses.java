@@ -133,18 +133,18 @@ public final class MessagePauses {
     }
 
     /**
-     * Store a pause, and remove the earlier ones with that selector that no receiver has
-     * set.
+     * Store a pause, and remove the earlier ones with that selector from the same source.
      * @throws IllegalArgumentException if no member has the limit
      */
-    public MessagePause pause(MessageSelector messages, @Nullable Duration duration, String by) {
+    public MessagePause pause(MessageSelector messages, @Nullable Duration duration, String by,
+            PauseSet.Source source) {
         Optional.ofNullable(messages.limit()).ifPresent(this.limits.get()::require);
         List<PauseSet.Stored> earlier = read().of(messages)
             .stream()
-            .filter((pause) -> !pause.content().postponed())
+            .filter((pause) -> pause.content().source() == source)
             .toList();
-        return add(messages, by, false, (duration != null) ? this.clock.millis() + duration.toMillis() : Long.MAX_VALUE,
-                earlier);
+        return add(messages, by, source,
+                (duration != null) ? this.clock.millis() + duration.toMillis() : Long.MAX_VALUE, earlier);
     }
 
     /**
@@ -158,9 +158,9 @@ public final class MessagePauses {
         }
         List<PauseSet.Stored> earlier = known().of(messages)
             .stream()
-            .filter((pause) -> pause.content().postponed())
+            .filter((pause) -> pause.content().source() == PauseSet.Source.RECEIVER)
             .toList();
-        MessagePause pause = add(messages, "child " + message.receiver(), true, until,
+        MessagePause pause = add(messages, "child " + message.receiver(), PauseSet.Source.RECEIVER, until,
                 earlier.stream().filter((known) -> known.until() <= until).toList());
         if (earlier.isEmpty()) {
             this.postponements.info(type, "Child {} has postponed the messages of {} until {}", message.receiver(),
@@ -179,11 +179,11 @@ public final class MessagePauses {
                 : new MessageSelector((limit == null) ? type : null, limit, group);
     }
 
-    private MessagePause add(MessageSelector messages, String by, boolean postponed, long until,
+    private MessagePause add(MessageSelector messages, String by, PauseSet.Source source, long until,
             List<PauseSet.Stored> replaced) {
         Limit limit = (messages.limit() != null) ? this.limits.get().byName().get(messages.limit()) : null;
         PauseSet.Stored pause = new PauseSet.Stored(UUID.randomUUID().toString(),
-                new PauseSet.Content(messages, (limit != null) ? limit.types() : List.of(), by, postponed),
+                new PauseSet.Content(messages, (limit != null) ? limit.types() : List.of(), by, source),
                 this.clock.millis(), until);
         change(List.of(new PauseStore.Row(pause.id(), ValueJson.PLAIN.write(pause.content(), PauseSet.Content.class),
                 pause.since(), until)), replaced);

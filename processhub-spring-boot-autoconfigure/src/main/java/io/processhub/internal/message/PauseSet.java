@@ -28,14 +28,21 @@ public final class PauseSet {
      *
      * @param types the types that the limit had, which stay paused if a deployment
      * renames or removes it
-     * @param postponed whether a receiver has set the pause
+     * @param source what has set the pause; only the same source replaces it
      */
-    public record Content(MessageSelector messages, List<String> types, String by, boolean postponed) {
+    public record Content(MessageSelector messages, List<String> types, String by, Source source) {
 
         boolean covers(String type, @Nullable String limit) {
             return (this.messages.limit() != null) ? this.messages.limit().equals(limit) || this.types.contains(type)
                     : this.messages.type() == null || this.messages.type().equals(type);
         }
+
+    }
+
+    /** What can set a pause. The names are stored. */
+    public enum Source {
+
+        OPERATOR, APPLICATION, RECEIVER
 
     }
 
@@ -91,7 +98,7 @@ public final class PauseSet {
      */
     public List<MessagePause> list() {
         return this.all.stream()
-            .collect(Collectors.toMap((pause) -> List.of(pause.content().messages(), pause.content().postponed()),
+            .collect(Collectors.toMap((pause) -> List.of(pause.content().messages(), pause.content().source()),
                     Function.identity(), BinaryOperator.maxBy(Comparator.comparingLong(Stored::until))))
             .values()
             .stream()

@@ -137,7 +137,9 @@ public final class StandaloneMessages implements MessageOutbox {
 
     private MessagePause addPause(MessageSelector messages, long until, boolean postponed) {
         PauseSet.Stored pause = new PauseSet.Stored(UUID.randomUUID().toString(),
-                new PauseSet.Content(messages, List.of(), "the test", postponed), this.clock.millis(), until);
+                new PauseSet.Content(messages, List.of(), "the test",
+                        postponed ? PauseSet.Source.RECEIVER : PauseSet.Source.APPLICATION),
+                this.clock.millis(), until);
         this.pauses.add(pause);
         return pause.toPause();
     }

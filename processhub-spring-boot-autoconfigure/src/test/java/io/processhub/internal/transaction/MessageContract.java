@@ -33,6 +33,7 @@ import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.store.jdbc.SchemaCheck;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Refused;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +54,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /** Messages commit with their sender and take effect once, on every database. */
 abstract class MessageContract {
@@ -208,6 +210,41 @@ abstract class MessageContract {
                 .forEach((member) -> member.bean(LocalHub.class).messages().deliver(ChildKey.of(this.receiver.id())));
         }
         this.receiver.awaitState(5L, 6L);
+    }
+
+    /** An interrupt, as of a timeout, only closes the connection. */
+    @Tag("extended")
+    @Test
+    void statementOfAnInterruptedReceiverIsCanceled() {
+        String product = SchemaCheck.dialectOf(this.cluster.jdbc().getDataSource()).product();
+        assumeFalse(product.equals("H2"), "H2 runs the statement on the interrupted thread");
+        boolean postgres = product.equals("PostgreSQL");
+        String sleep = postgres ? "select pg_sleep(600)" : "select benchmark(100000000000, sha2('a', 256))";
+        String running = postgres ? "select 1 from pg_stat_activity where state = 'active' and query = ?"
+                : "select 1 from information_schema.processlist where info = ?";
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        this.hub.send(HubMessage.toChild(Accounts.Account.class, this.receiver.id(),
+                (account) -> account.transactional(script((a) -> {
+                    if (thread.complete(Thread.currentThread())) {
+                        a.jdbc().execute(sleep);
+                    }
+                }))));
+        await().until(() -> !this.cluster.jdbc().queryForList(running, sleep).isEmpty());
+        thread.join().interrupt();
+        await().until(() -> this.cluster.jdbc().queryForList(running, sleep).isEmpty());
+        drain(this.receiver);
+    }
+
+    @Test
+    void applicationDoesNotShortenAnOperatorsPause() {
+        MessageSelector group = MessageSelector.ofGroup(this.receiver.id());
+        MessagePause operators = this.cluster.bean(LocalHub.class)
+            .runAsOperator("ada", () -> this.hub.pauseMessages(group));
+        this.hub.pauseMessages(group, Duration.ofDays(1));
+        MessagePause own = this.hub.pauseMessages(group, Duration.ofSeconds(1));
+        assertThat(this.hub.messagePauses()).containsExactlyInAnyOrder(operators, own);
+        assertThat(this.hub.resumeMessages(group)).isTrue();
+        assertThat(this.hub.messagePauses()).isEmpty();
     }
 
     @Test

@@ -134,6 +134,13 @@ public interface Dialect {
         boolean _ = physical.isValid(0);
     }
 
+    /**
+     * Cancel the statement of a session whose client has disconnected. A commit must
+     * continue, because a cancellation could expose it before it is replicated.
+     */
+    default void cancelStatement(SqlSession session, long sessionId) throws SQLException {
+    }
+
     /** Return what to append to the message about a timeout. */
     default String timeoutHint() {
         return "";

@@ -115,6 +115,15 @@ class MySqlDialect implements Dialect {
                 false);
     }
 
+    @Override
+    public void cancelStatement(SqlSession session, long sessionId) throws SQLException {
+        if (session.exists(
+                new Sql("select 1 from information_schema.processlist where id = ? and lower(info) not like '%commit%'",
+                        sessionId))) {
+            Sql.execute(session.connection(), "kill query " + sessionId);
+        }
+    }
+
     /**
      * MySQL's driver closes the connection if {@code isValid} meets a streamed result.
      */

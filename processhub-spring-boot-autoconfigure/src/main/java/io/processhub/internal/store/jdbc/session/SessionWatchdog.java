@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -96,7 +97,41 @@ final class SessionWatchdog {
         catch (SQLException ex) {
             log.debug("Failed to identify the session of a transaction.", ex);
         }
-        return () -> this.watches.remove(watch);
+        return () -> {
+            this.watches.remove(watch);
+            Connection physical = watch.physical;
+            if (physical != null && Thread.currentThread().isInterrupted()) {
+                cancelIfClosed(physical);
+            }
+        };
+    }
+
+    /**
+     * An interrupt closes the socket, but the server continues with the statement and
+     * keeps its locks.
+     */
+    private void cancelIfClosed(Connection physical) {
+        Session orphan = this.sessions.get(physical);
+        Threads.virtual("processhub-abort").start(() -> {
+            try {
+                if (orphan != null && physical.isClosed()) {
+                    this.executor.execute((session) -> cancel(session, orphan));
+                }
+            }
+            catch (SQLException | RuntimeException ex) {
+                log.debug("Failed to cancel the statement of an interrupted transaction.", ex);
+            }
+        });
+    }
+
+    private static boolean cancel(SqlSession session, Session orphan) throws SQLException {
+        Dialect.SessionQueries queries = Objects.requireNonNull(session.dialect().sessionQueries());
+        Session own = session.query(new Sql(queries.own()), Session::read).getFirst();
+        boolean visible = own.server().equals(orphan.server()) && own.user().equals(orphan.user());
+        if (visible) {
+            session.dialect().cancelStatement(session, orphan.id());
+        }
+        return visible;
     }
 
     /** Return the driver's connection, if it stays with one session of a server. */
