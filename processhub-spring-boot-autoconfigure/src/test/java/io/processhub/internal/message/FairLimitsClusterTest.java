@@ -111,8 +111,8 @@ class FairLimitsClusterTest {
         assertThat(Mailing.texts()).containsSubsequence(IntStream.range(0, 30).mapToObj((i) -> "b" + i).toList());
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void aGroupsLimitHoldsWhileTheDispatcherChanges() {
         List<ProcessHubTemplate> hubs = start(2, "max-concurrent-per-group=2", "max-per-second-per-group=5");
         hubs.getFirst().cordon();
@@ -194,8 +194,8 @@ class FairLimitsClusterTest {
         await().until(() -> Mailing.requests.size() == 201);
     }
 
+    @Tag("long")
     @Test
-    @Tag("extended")
     void aLimitAppliesToAllMembersWhileAnyHasIt() {
         ProcessHubTemplate without = join();
         ProcessHubTemplate loose = join("max-concurrent=4");
