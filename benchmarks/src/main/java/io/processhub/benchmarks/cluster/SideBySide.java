@@ -28,10 +28,14 @@ public final class SideBySide {
         .concat(SqlBenchmark.ROWS.stream(), Stream.of("passivated", "remote", "kill", "trips", "messages"))
         .toList();
 
-    /** The options and their defaults. */
+    /**
+     * The options and their defaults. With {@code library=@<commit>}, the deposits use
+     * that commit.
+     */
     public static final Map<String, String> DEFAULTS = Map.of("runs", "3", "only",
             String.join(",", ROWS).replace(",messages", ""), "warm-up-millis", "45000", "millis", "2000", "callees",
-            "threadless,pekko,ignite", "before", "", "idle-timeout", "30s", "heap", "512m", "gc", "Serial");
+            "threadless,pekko,ignite", "before", "", "library", "", "idle-timeout", "30s", "heap", "512m", "gc",
+            "Serial");
 
     private static final int CHILDREN = 1000;
 

@@ -39,7 +39,7 @@ record SqlBenchmark(BenchCluster cluster, Postgres database, Options options, Re
 
     static void measure(Settings settings, Options options, Report report) throws IOException {
         try (Postgres database = new Postgres("-c idle_in_transaction_session_timeout=" + options.text("idle-timeout"));
-                BenchCluster cluster = new BenchCluster(settings, Subject.named("state"))) {
+                BenchCluster cluster = new BenchCluster(settings, Subject.named("state" + options.text("library")))) {
             cluster.add(2, "--benchmark.database=" + database.url() + DatabaseLink.PARAMETER);
             cluster.first().ask("prepare");
             SqlBenchmark benchmark = new SqlBenchmark(cluster, database, options, report);
