@@ -47,6 +47,8 @@ final class Permits {
 
     private final Members members;
 
+    private final SharedTexts texts;
+
     private final Map<String, Table> tables = new HashMap<>();
 
     private final LogThrottle warnings = new LogThrottle(log);
@@ -55,6 +57,7 @@ final class Permits {
 
     Permits(Members members) {
         this.members = members;
+        this.texts = members.cluster().texts();
     }
 
     /**
@@ -173,7 +176,7 @@ final class Permits {
          * @return the nanoseconds until the next exchange, or -1 if none is needed
          */
         private long exchange() {
-            SharedTexts texts = Permits.this.members.cluster().texts();
+            SharedTexts texts = Permits.this.texts;
             String stored = texts.get(this.key);
             Set<String> present = Permits.this.members.present();
             LimitShare.Proposal proposal;
