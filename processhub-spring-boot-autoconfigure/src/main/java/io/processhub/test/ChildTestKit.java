@@ -29,10 +29,12 @@ import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
+import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubOperations;
 import io.processhub.Role;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.message.MessageEncoder;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.test.StandaloneChildRunner;
 import io.processhub.internal.test.StandaloneMessages;
@@ -568,6 +570,21 @@ public final class ChildTestKit implements AutoCloseable {
      */
     public List<SentMessage> messages() {
         return this.messages.all().stream().map(SentMessage::of).toList();
+    }
+
+    /**
+     * Return those of the {@link #messages()} that have a group and a priority.
+     * @param group the group, or {@code null} for the messages without one
+     * @param priority the priority
+     * @return the pending messages and dead letters, in the order in which they are due
+     */
+    public List<SentMessage> messagesIn(@Nullable String group, HubMessage.Priority priority) {
+        return this.messages.all()
+            .stream()
+            .filter((message) -> Objects.equals(group, MessageEncoder.groupOf(message))
+                    && priority == MessageEncoder.priorityOf(message))
+            .map(SentMessage::of)
+            .toList();
     }
 
     /**

@@ -13,11 +13,9 @@ import io.processhub.MessagePostponedException.Extent;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.test.ChildTestKit;
-import io.processhub.test.SentMessage;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 /**
  * Runs the manual's examples of groups, postponements and pauses in the kit for single
@@ -41,8 +39,9 @@ class NewsletterTest {
                 ChildTestKit campaign = ChildTestKit.ofType(Campaign.class, "campaign", null).connect(ada).start()) {
             campaign.client(CampaignApi.class).suspend("acme");
             campaign.client(CampaignApi.class).send("acme", "ada", "News");
-            assertThat(campaign.messages()).map(SentMessage::group, SentMessage::priority)
-                .containsExactly(tuple("acme", Priority.LOW));
+            assertThat(campaign.messagesIn("acme", Priority.LOW)).hasSize(1).isEqualTo(campaign.messages());
+            assertThat(campaign.messagesIn("acme", Priority.NORMAL)).isEmpty();
+            assertThat(campaign.messagesIn(null, Priority.LOW)).isEmpty();
             campaign.timePasses(Duration.ofMinutes(29));
             assertThat(rejections).hasValue(0);
             campaign.timePasses(Duration.ofMinutes(1));
