@@ -71,6 +71,8 @@ final class FairQueue {
      */
     private static final int PROBES_PER_SECOND = 20;
 
+    private static final int MAX_PROBES = 1000;
+
     private final Limit limit;
 
     private final int maxLanes;
@@ -94,7 +96,7 @@ final class FairQueue {
 
     private int waiting;
 
-    private int probes = LaneWindow.MAX_RECEIVERS;
+    private int probes = MAX_PROBES;
 
     private long reviewedAt;
 
@@ -347,7 +349,7 @@ final class FairQueue {
         boolean attempted = state == TurnState.DONE || state == TurnState.MORE;
         this.total.end(attempted);
         Optional.ofNullable(this.groups.get(offer.flow().lane().groupKey())).ifPresent((pace) -> pace.end(attempted));
-        this.probes = Math.min(LaneWindow.MAX_RECEIVERS, this.probes + (attempted ? 2 : 0));
+        this.probes = Math.min(MAX_PROBES, this.probes + (attempted ? 2 : 0));
         if (state == TurnState.LATER) {
             this.total.delayBy(BRAKE, now);
         }
@@ -362,7 +364,7 @@ final class FairQueue {
     private void review(long now, long millis) {
         if (now - this.reviewedAt >= SECOND) {
             this.reviewedAt = now;
-            this.probes = Math.min(LaneWindow.MAX_RECEIVERS, this.probes + PROBES_PER_SECOND);
+            this.probes = Math.min(MAX_PROBES, this.probes + PROBES_PER_SECOND);
             this.groups.values().removeIf((pace) -> pace.isUnused(now));
             Set<Flow> running = this.busy.values().stream().map(Offer::flow).collect(Collectors.toSet());
             for (var all = this.lanes.values().iterator(); all.hasNext();) {

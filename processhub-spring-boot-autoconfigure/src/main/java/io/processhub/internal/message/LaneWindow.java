@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The receivers of one lane that wait for a turn, and how far the lane has been read. It
  * has few receivers however long the lane is, because rows are read as turns need them.
- * Each round of turns begins with a read, so a receiver with many messages hides no
- * other.
+ * Once a receiver needs another turn, all due rows are read first, so that receivers with
+ * many messages hide no other.
  * <p>
  * This class performs no I/O and reads no clock. It is not thread-safe.
  */
 final class LaneWindow {
 
-    static final int MAX_RECEIVERS = 1000;
+    static final int MAX_RECEIVERS = 10_000;
 
     /** A page grows to this size while its rows are for receivers that already wait. */
     private static final int MAX_PAGE = 5000;
@@ -45,6 +45,9 @@ final class LaneWindow {
     private long unreadFrom;
 
     private int turnsUntilRead;
+
+    /** Whether a receiver has been added since the lane was last read to its end. */
+    private boolean catchingUp;
 
     private int page = 1;
 
@@ -104,6 +107,7 @@ final class LaneWindow {
     /** Add a receiver at the end, unless it is already waiting. */
     void add(ChildKey receiver, long notBefore) {
         this.waiting.putIfAbsent(receiver, notBefore);
+        this.catchingUp = true;
     }
 
     /** Remove and return the first receiver that can have a turn now. */
@@ -121,7 +125,7 @@ final class LaneWindow {
     }
 
     boolean isRoundOver() {
-        return this.turnsUntilRead <= 0;
+        return this.catchingUp || this.turnsUntilRead <= 0;
     }
 
     boolean canRead(long millis) {
@@ -162,6 +166,7 @@ final class LaneWindow {
         this.unreadFrom = Math.min(this.unreadFrom, next);
         if (next > read.millis()) {
             this.cursor = Math.max(this.cursor, Lane.before(read.millis() + 1));
+            this.catchingUp = false;
         }
         this.page = (next == 0 && added < read.wanted()) ? Math.min(MAX_PAGE, 8 * read.limit()) : Math.max(1, used);
         this.turnsUntilRead = this.waiting.size();
@@ -170,6 +175,7 @@ final class LaneWindow {
 
     void readFailed() {
         this.unreadFrom = 0;
+        this.catchingUp = false;
     }
 
 }

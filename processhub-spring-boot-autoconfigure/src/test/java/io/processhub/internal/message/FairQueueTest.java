@@ -265,6 +265,21 @@ class FairQueueTest {
         assertThat(world.run(1000)).hasSize(6);
     }
 
+    @ParameterizedTest
+    @CsvSource({ "'', 500, false", "'', 1200, false", "'', 1200, true", "tenant, 3000, true" })
+    void aNewReceiverWaitsForOneTurnOfEachOther(String group, int receivers, boolean alternating) {
+        World world = new World(new Allowance(0, 100));
+        for (int i = 0; i < 15 * receivers; i++) {
+            String receiver = "r" + (alternating ? i % receivers : i / 15);
+            world.send(group, Priority.NORMAL, 1, (_) -> receiver);
+            world.millis++;
+        }
+        world.run(1000);
+        world.send(group, Priority.NORMAL, 1, (_) -> "single");
+        assertThat(world.run(200 * receivers).stream().map(World.Row::receiver).toList().indexOf(ChildKey.of("single")))
+            .isBetween(0, receivers + 10);
+    }
+
     @Test
     void theRowsThatAreReadFollowTheStarts() {
         World world = new World(new Allowance(0, 5));
