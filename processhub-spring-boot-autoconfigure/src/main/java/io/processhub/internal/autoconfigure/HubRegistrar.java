@@ -28,6 +28,7 @@ import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.source.ChildSources;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.type.SpringChildTypes;
+import io.processhub.internal.type.Violations;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,10 @@ public final class HubRegistrar implements BeanRegistrar {
                 && ClassUtils.isPresent("org.springframework.http.ProblemDetail", null)) {
             registry.registerBean("processHubProblemDetails", CallProblemDetails.class,
                     (spec) -> spec.supplier((_) -> new CallProblemDetails()));
+            if (Violations.IS_PRESENT) {
+                registry.registerBean("processHubViolationProblemDetails", ViolationProblemDetails.class,
+                        (spec) -> spec.supplier((_) -> new ViolationProblemDetails()));
+            }
         }
         List<String> names = HubNames.of(environment);
         if (names.isEmpty()) {

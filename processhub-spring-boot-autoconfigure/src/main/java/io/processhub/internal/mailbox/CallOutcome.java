@@ -10,6 +10,7 @@ import io.processhub.internal.transaction.CallTransaction.Committed;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.DeclaredExceptions;
+import io.processhub.internal.type.Violations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +59,10 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
         String declared = (this.target == null
                 || committed.compareTo(Committed.CHANGES) >= 0 && !this.unit.isDetached()) ? null
                         : DeclaredExceptions.write(thrown, DeclaredExceptions.of(this.target.method()), this.json);
-        if (declared == null || !this.expectsDeclared) {
+        // A message from tell has no caller that would receive the violations.
+        boolean reachesCaller = this.expectsDeclared
+                || Violations.areReportedBy(thrown) && !this.method.equals(ChildMethods.RECEIVE);
+        if (declared == null || !reachesCaller) {
             CallFailures.log(this.unit.child().child(), this.method, thrown);
             this.unit.child().recordError(this.method, thrown);
         }

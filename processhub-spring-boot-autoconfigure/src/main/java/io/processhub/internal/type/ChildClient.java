@@ -318,6 +318,7 @@ public final class ChildClient implements InvocationHandler {
 case ChildCallException call ->
                     new ChildCallException(call.key(), call.reason(), String.valueOf(call.getMessage()), call.thrown(), call.wasNotExecuted(), call.isRetrySafe());
                 case HubNotRunningException closed -> closed;
+                case Throwable invalid when Violations.areReportedBy(invalid) -> invalid.fillInStackTrace();
                 case Throwable declared when target.exceptions().stream().anyMatch((type) -> type.isInstance(declared)) ->
  declared.fillInStackTrace();
                 case null, default -> new IllegalStateException(ex.getCause());

@@ -35,6 +35,9 @@ public final class DeclaredExceptions {
      */
     public static final String CONTEXT_ENTRY = "declared-exceptions";
 
+    /** The part that holds the {@link Violations}, which earlier versions ignore. */
+    private static final String VIOLATIONS = "violations()";
+
     private static final Logger log = EscapingLogger.of(DeclaredExceptions.class);
 
     /**
@@ -66,15 +69,23 @@ public final class DeclaredExceptions {
         return Arrays.stream(method.getExceptionTypes()).filter((type) -> !GENERAL.contains(type)).toList();
     }
 
-    /** Return an exception as JSON, or null if it is not declared or cannot be copied. */
+    /**
+     * Return an exception as JSON, or null if it is not declared or cannot be copied.
+     * Constraint violations need no declaration.
+     */
     public static @Nullable String write(Throwable thrown, List<Class<?>> declared, ValueJson json) {
-        if (declared.stream().noneMatch((type) -> type.isInstance(thrown))) {
+        boolean isDeclared = declared.stream().anyMatch((type) -> type.isInstance(thrown));
+        if (!isDeclared && !Violations.areReportedBy(thrown)) {
             return null;
         }
         try {
             List<@Nullable String> parts = new ArrayList<>();
             parts.add(thrown.getMessage());
-            for (Field field : fields(thrown.getClass())) {
+            if (Violations.areReportedBy(thrown)) {
+                parts.add(VIOLATIONS);
+                parts.add(Violations.write(thrown));
+            }
+            for (Field field : isDeclared ? fields(thrown.getClass()) : List.<Field>of()) {
                 parts.add(field.getName());
                 parts.add(ExceptionFields.write(field, field.get(thrown), json));
             }
@@ -97,8 +108,12 @@ public final class DeclaredExceptions {
     public static @Nullable Throwable read(String className, String written, List<Class<?>> declared, ValueJson json) {
         try {
             Class<?> type = ExceptionClasses.find(className, declared);
-            if (type != null && ValueJson.PLAIN.read(written, String[].class) instanceof String[] parts) {
-                Throwable copy = create(type, parts, json);
+            String[] parts = (String[]) Objects.requireNonNull(ValueJson.PLAIN.read(written, String[].class));
+            Throwable copy = (type != null) ? create(type, parts, json) : null;
+            if (Violations.IS_PRESENT && parts.length > 2 && VIOLATIONS.equals(parts[1])) {
+                return Violations.read(parts[0], parts[2], copy);
+            }
+            if (copy != null) {
                 // getMessage() throws here if it needs a field that was not copied.
                 log.trace("Recreated {}: {}", className, copy.getMessage());
                 return copy;

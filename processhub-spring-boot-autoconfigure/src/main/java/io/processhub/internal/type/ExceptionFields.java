@@ -37,6 +37,9 @@ final class ExceptionFields {
      * @throws JacksonException if any other field cannot be copied
      */
     static String write(Field field, @Nullable Object value, ValueJson json) {
+        if (Violations.areHeldBy(field)) {
+            return "[]";
+        }
         try {
             String text = (value == null) ? "null" : switch (field.getType().getName()) {
                 case STATUS, HEADERS -> Web.write(value);
