@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
+import io.processhub.ChildCallException;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
@@ -28,6 +30,9 @@ public final class ReactiveReturnAdapter {
 
     private static final boolean HAS_REACTOR = ClassUtils.isPresent("reactor.core.publisher.Flux",
             ReactiveReturnAdapter.class.getClassLoader());
+
+    private static final String STREAM_ADVICE = "A Flux or Flow is sent only when it has completed, so it must not be"
+            + " endless. To follow the changes of a state, use ProcessHubOperations.watch.";
 
     private ReactiveReturnAdapter() {
     }
@@ -106,7 +111,9 @@ public final class ReactiveReturnAdapter {
             Publisher<?> publisher = adapter.toPublisher(answer);
             Mono<?> all = adapter.isMultiValue() ? Flux.from(publisher).collectList() : Mono.from(publisher);
             // The extra second lets the caller time out first and report the timeout.
-            return all.timeout(limit.plusSeconds(1)).toFuture();
+            return all.timeout(limit.plusSeconds(1), Mono.error(() -> new TimeoutException(
+                    "The reply did not complete within the call's timeout. " + STREAM_ADVICE)))
+                .toFuture();
         }
 
         static Object aroundSubscription(Object result,
@@ -131,8 +138,18 @@ public final class ReactiveReturnAdapter {
         static Object publisher(Class<?> type, Supplier<CompletableFuture<@Nullable Object>> call) {
             ReactiveAdapter adapter = Objects.requireNonNull(adapter(type));
             Mono<Object> answer = Mono.fromFuture(call);
-            return adapter
-                .fromPublisher(adapter.isMultiValue() ? answer.flatMapIterable((values) -> (List<?>) values) : answer);
+            return adapter.fromPublisher(adapter.isMultiValue()
+                    ? answer.onErrorMap(Reactor::explainTimeout).flatMapIterable((values) -> (List<?>) values)
+                    : answer);
+        }
+
+        private static Throwable explainTimeout(Throwable failure) {
+            return (failure instanceof ChildCallException call && call.reason() == ChildCallException.Reason.TIMED_OUT
+                    && !call.wasNotExecuted())
+                            ? new ChildCallException(call.key(), call.reason(),
+                                    call.getMessage() + ". The reply did not complete. " + STREAM_ADVICE, call.thrown(),
+                                    false, call.isRetrySafe())
+                            : failure;
         }
 
     }
