@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
  * state. A moved subtype is found by its simple name, which must be unique within the
  * sealed type.
  * <p>
- * If you remove or rename a field, a {@link State} needs a migration. A {@code Handover}
- * ignores the stored value and loses it with the next save; the hub logs the names once
- * per class. To read a renamed field, add {@code @JsonAlias("formerName")}.
+ * Adding a field to a {@link State} needs no new version: an older release keeps the
+ * fields that it does not know when it writes. If you rename a field, a {@link State}
+ * needs a migration. A {@code Handover} ignores a stored value that it does not know, and
+ * loses it with the next save; the hub logs the names once per class. To read a renamed
+ * field, add {@code @JsonAlias("formerName")}.
  * <p>
  * If a stored state cannot be read, for example after an upgrade, the child fails with an
  * error that gives the reason. The hub retains the state for an application version that
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <h2>Values sent between application versions</h2>
  * <p>
  * A receiver ignores a property that only the sender's newer version has. However, a
- * {@code State} is rejected, a stored message waits for a version that can read it, and
+ * {@code State} keeps it, a stored message waits for a version that can read it, and
  * {@code tell} and {@code ask} are rejected if the value is a subclass.
  * <p>
  * A property that the sender's older version lacks arrives as {@code null}, zero or

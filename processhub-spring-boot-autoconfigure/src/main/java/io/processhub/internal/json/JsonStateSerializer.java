@@ -2,13 +2,20 @@ package io.processhub.internal.json;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.util.function.BiConsumer;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 import io.processhub.StateSerializer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
+import org.springframework.util.Assert;
 import org.springframework.util.function.ThrowingFunction;
 
 /**
@@ -55,10 +62,57 @@ public final class JsonStateSerializer implements StateSerializer {
         return required(this.json.read(StateVersions.of(type).migrate(bytes, this.json), type), type);
     }
 
-    /** Deserialize a state, and report the stored fields that its classes do not have. */
-    public Object deserialize(byte[] bytes, Type type, boolean exact, BiConsumer<Class<?>, String> unknown)
-            throws IOException {
-        return required(this.json.read(StateVersions.of(type).migrate(bytes, this.json), type, exact, unknown), type);
+    /**
+     * Deserialize a state, and report the stored fields that its classes do not have.
+     * @param exact whether to reject a fraction for an integer type
+     */
+    public Reading read(byte[] bytes, Type type, boolean exact) throws IOException {
+        Map<Class<?>, Set<String>> unknown = new LinkedHashMap<>();
+        Set<String> nulls = new HashSet<>();
+        Object state = this.json.read(StateVersions.of(type).migrate(bytes, this.json), type, exact,
+                (owner, name) -> unknown.computeIfAbsent(owner, (_) -> new TreeSet<>()).add(name), nulls);
+        return new Reading(required(state, type), unknown, nulls);
+    }
+
+    /**
+     * Return the next state with the stored fields that its classes do not have.
+     * @param reading the result of reading the stored state
+     * @throws IllegalStateException if the value of such a field cannot be kept
+     */
+    public byte[] keepUnknownFields(byte[] stored, Reading reading, byte[] next, Type type) throws IOException {
+        if (reading.isComplete()) {
+            return next;
+        }
+        try {
+            return merge(tree(stored), reading, next, type);
+        }
+        catch (IllegalStateException ex) {
+            if (reading.unknown().isEmpty()) {
+                return next;
+            }
+            throw ex;
+        }
+    }
+
+    private byte[] merge(JsonNode stored, Reading reading, byte[] next, Type type) throws IOException {
+        Assert.state(StateVersions.of(type).isCurrent(stored), "it has another @StateVersion");
+        Set<String> names = new HashSet<>(reading.nulls());
+        reading.unknown().forEach((owner, own) -> {
+            Assert.state(own.stream().noneMatch((name) -> this.json.check().seemsRenamed(stored, owner, name)),
+                    "it also lacks a field, so one may have been renamed");
+            names.addAll(own);
+        });
+        JsonNode merged = tree(next);
+        new UnknownFields(stored, tree(serialize(reading.state(), type)), names).copyTo(merged);
+        byte[] bytes = this.json.bytes(merged, JsonNode.class);
+        // A name that is unknown to one class may be an alias in another.
+        Assert.state(UnknownFields.agree(tree(next), tree(serialize(deserialize(bytes, type), type))),
+                "they would change a field that this release has");
+        return bytes;
+    }
+
+    private JsonNode tree(byte[] bytes) {
+        return this.json.tree(new String(bytes, StandardCharsets.UTF_8));
     }
 
     /**
@@ -93,6 +147,21 @@ public final class JsonStateSerializer implements StateSerializer {
             throw new IOException("The stored JSON is null instead of an instance of " + type.getTypeName());
         }
         return state;
+    }
+
+    /**
+     * A state, and the stored fields that its classes do not have.
+     *
+     * @param unknown the fields that have a value, by class
+     * @param nulls the fields that are null, which differs from a missing field if that
+     * has a default value
+     */
+    public record Reading(Object state, Map<Class<?>, Set<String>> unknown, Set<String> nulls) {
+
+        public boolean isComplete() {
+            return this.unknown.isEmpty() && this.nulls.isEmpty();
+        }
+
     }
 
 }

@@ -37,8 +37,12 @@ final class LossCheck {
 
     private final ClassValue<ValueLayout> storedLayouts;
 
-    /** Collects the properties that a read has skipped, with their classes. */
-    record Unread(Set<Map.Entry<Class<?>, String>> properties) {
+    /**
+     * Collects the properties that a read has skipped, with their classes.
+     *
+     * @param nulls the names of those whose value is null, which is no loss of data
+     */
+    record Unread(Set<Map.Entry<Class<?>, String>> properties, Set<String> nulls) {
     }
 
     LossCheck(JsonMapper mapper, JsonMapper stored) {
@@ -117,13 +121,13 @@ final class LossCheck {
                         + "', so its value would be lost. Use a class that has the field, add @JsonAlias if it was renamed, or discard it with @JsonIgnoreProperties(\""
                         + name + "\")");
             }
-        });
+        }, new LinkedHashSet<>());
     }
 
     /** Read a value, and report the properties that are dropped. */
     @Nullable Object read(Function<ObjectReader, @Nullable Object> source, JavaType type, Supplier<JsonNode> json,
-            BiConsumer<Class<?>, String> dropped) {
-        Unread unread = new Unread(new LinkedHashSet<>());
+            BiConsumer<Class<?>, String> dropped, Set<String> nulls) {
+        Unread unread = new Unread(new LinkedHashSet<>(), nulls);
         Object value = source.apply(this.stored.readerFor(type).withAttribute(LossCheck.class, unread));
         for (Map.Entry<Class<?>, String> property : unread.properties()) {
             if (!isRecomputed(value, json, property.getKey(), property.getValue())) {
@@ -146,7 +150,7 @@ final class LossCheck {
     /**
      * Return whether the objects that have a property lack one of their class's fields.
      */
-    private boolean seemsRenamed(JsonNode json, Class<?> owner, String name) {
+    boolean seemsRenamed(JsonNode json, Class<?> owner, String name) {
         return json.findParents(name)
             .stream()
             .noneMatch((object) -> this.storedLayouts.get(owner).written().stream().allMatch(object::has));

@@ -32,7 +32,7 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
 
     private static final long serialVersionUID = 1L;
 
-    private static final String PROPERTY = "@type";
+    static final String PROPERTY = "@type";
 
     private static final JsonTypeInfo.Value KIND = JsonTypeInfo.Value.construct(JsonTypeInfo.Id.NAME,
             JsonTypeInfo.As.PROPERTY, PROPERTY, null, false, null);

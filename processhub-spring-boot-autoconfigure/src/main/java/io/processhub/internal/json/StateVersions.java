@@ -61,6 +61,11 @@ public final class StateVersions {
         return this.readsUpTo > 1;
     }
 
+    /** Return whether a stored state has the version of the class. */
+    boolean isCurrent(JsonNode stored) {
+        return stored.path(PROPERTY).asInt(1) == this.version;
+    }
+
     byte[] stamp(byte[] json) {
         if (this.version == 1) {
             return json;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -347,10 +348,11 @@ public final class ValueJson {
      * Deserialize a value, and report the properties that its classes do not have.
      * @param exact whether to reject a fraction for an integer type, instead of
      * truncating it
+     * @param nulls receives the names of the unknown properties that are null
      */
-    @Nullable Object read(byte[] json, Type type, boolean exact, BiConsumer<Class<?>, String> unknown) {
+    @Nullable Object read(byte[] json, Type type, boolean exact, BiConsumer<Class<?>, String> unknown, Set<String> nulls) {
         return this.check.read((reader) -> (exact ? reader.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT) : reader)
-            .readValue(json), type(type), () -> this.mapper.readTree(json), unknown);
+            .readValue(json), type(type), () -> this.mapper.readTree(json), unknown, nulls);
     }
 
     /** Return whether a property may be part of a type's own data. */
@@ -449,9 +451,13 @@ public final class ValueJson {
         public boolean handleUnknownProperty(DeserializationContext context, JsonParser parser,
                 @Nullable ValueDeserializer<?> deserializer, Object owner, String name) {
             Class<?> type = (owner instanceof Class<?> known) ? known : owner.getClass();
-            if (context.getAttribute(LossCheck.class) instanceof LossCheck.Unread unread
-                    && !parser.hasToken(JsonToken.VALUE_NULL)) {
-                unread.properties().add(Map.entry(type, name));
+            if (context.getAttribute(LossCheck.class) instanceof LossCheck.Unread unread) {
+                if (parser.hasToken(JsonToken.VALUE_NULL)) {
+                    unread.nulls().add(name);
+                }
+                else {
+                    unread.properties().add(Map.entry(type, name));
+                }
             }
             String capitalized = StringUtils.capitalize(name);
             boolean isComputed = context.getAttribute(OBJECTS) != null

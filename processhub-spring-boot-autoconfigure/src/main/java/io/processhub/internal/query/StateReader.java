@@ -134,8 +134,9 @@ public final class StateReader {
      */
     public <S> S decode(ChildKey key, String type, byte[] state, Class<S> as) {
         Type declared = stateType(type);
-        Object value = (declared != null) ? this.codec.read(key, state, declared, this.types.stateType(type) != null)
-                : this.codec.read(key, state, as);
+        Object value = (declared != null && this.types.stateType(type) != null)
+                ? this.codec.readKeeping(key, state, declared, () -> {
+                }) : this.codec.read(key, state, (declared != null) ? declared : as);
         return as.cast(as.isInstance(value) ? value : Objects.requireNonNull(
                 this.types.json().read(this.types.json().write(value, (declared != null) ? declared : as), as)));
     }
@@ -150,7 +151,7 @@ public final class StateReader {
         if (declared == null) {
             throw new ChildStateException(key, "the entity type has no state", null);
         }
-        return this.codec.write(key, this.codec.read(key, state, declared, true), declared);
+        return this.codec.write(key, this.codec.readWhole(key, state, declared), declared);
     }
 
 }

@@ -1,16 +1,16 @@
 package io.processhub.internal.state;
 
+import java.io.IOException;
 import java.lang.reflect.Type;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.StateSerializer;
 import io.processhub.internal.json.JsonStateSerializer;
+import io.processhub.internal.json.JsonStateSerializer.Reading;
 import io.processhub.internal.json.StateVersions;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
@@ -23,6 +23,9 @@ import org.slf4j.Logger;
 public final class StateCodec {
 
     private static final Logger log = EscapingLogger.of(StateCodec.class);
+
+    private static final String REMEDY = "Deploy a version that has them, or rename or remove them in a @StateVersion"
+            + " migration. If they are values of getters that have been removed, name them in @JsonIgnoreProperties";
 
     private final StateSerializer serializer;
 
@@ -89,7 +92,10 @@ public final class StateCodec {
      * @throws ChildStateException if the state cannot be serialized or is too large
      */
     public byte[] writeUnverified(ChildKey key, Object state, Type type) {
-        byte[] bytes = serialize(key, state, type);
+        return requireSize(key, serialize(key, state, type));
+    }
+
+    private byte[] requireSize(ChildKey key, byte[] bytes) {
         if (bytes.length > this.maxSize) {
             throw new ChildStateException(key, "the serialized state is too large: " + bytes.length
                     + " bytes (expected: at most " + this.maxSize + ", which is processhub.max-state-size)", null);
@@ -136,19 +142,90 @@ public final class StateCodec {
     }
 
     /**
-     * Deserialize a state.
+     * Deserialize a state whose next write drops the stored fields that its classes lack.
      * @throws ChildStateException if the bytes cannot be read as the given type
      */
     public Object read(ChildKey key, byte[] bytes, Type type) {
-        return read(key, bytes, type, false);
+        return read(key, bytes, type, false, (_, reading) -> reading.unknown().forEach((owner, names) -> {
+            if (this.warned.add(owner)) {
+                log.warn("The stored state of child {} has the fields {}, which {} does not have. Their values are"
+                        + " lost when the child next saves its state. If a field was renamed, add @JsonAlias with"
+                        + " its former name. This is logged once per class.", key, names, owner.getName());
+            }
+        }));
     }
 
     /**
-     * Deserialize a state.
-     * @param strict whether to reject a state whose next write would drop stored fields
+     * Deserialize a state, and reject the stored fields that its classes lack.
      * @throws ChildStateException if the bytes cannot be read as the given type
      */
-    public Object read(ChildKey key, byte[] bytes, Type type, boolean strict) {
+    public Object readWhole(ChildKey key, byte[] bytes, Type type) {
+        return read(key, bytes, type, true, (_, reading) -> {
+            if (!reading.unknown().isEmpty()) {
+                throw new IllegalStateException(describe(reading) + ". " + REMEDY);
+            }
+        });
+    }
+
+    /**
+     * Deserialize a state whose writes keep the stored fields that its classes lack.
+     * @param onUnknown runs if there are such fields, so that writes need
+     * {@link #keepUnknownFields}
+     * @throws ChildStateException if the bytes cannot be read as the given type, or those
+     * fields cannot be kept
+     */
+    public Object readKeeping(ChildKey key, byte[] bytes, Type type, Runnable onUnknown) {
+        return read(key, bytes, type, true, (json, reading) -> {
+            keep(json, bytes, reading, json.serialize(reading.state(), type), type);
+            onUnknown.run();
+            reading.unknown().forEach((owner, names) -> {
+                if (this.warned.add(owner)) {
+                    log.info("The stored state of child {} has the fields {}, which {} does not have. They are kept"
+                            + " for a release that has them. To discard them, name them in @JsonIgnoreProperties."
+                            + " This is logged once per class.", key, names, owner.getName());
+                }
+            });
+        });
+    }
+
+    /**
+     * Return the next state with the fields of the stored one that its classes lack.
+     * @throws ChildStateException if they cannot be kept, or the result is too large
+     */
+    public byte[] keepUnknownFields(ChildKey key, byte[] stored, byte[] next, Type type) {
+        if (!(this.serializer instanceof JsonStateSerializer json)) {
+            return next;
+        }
+        byte[] bytes;
+        try {
+            bytes = keep(json, stored, json.read(stored, type, true), next, type);
+        }
+        catch (Exception | LinkageError | StackOverflowError ex) {
+            throw new ChildStateException(key, "the change was not saved: " + FailureText.of(ex), ex);
+        }
+        return requireSize(key, bytes);
+    }
+
+    private static byte[] keep(JsonStateSerializer json, byte[] stored, Reading reading, byte[] next, Type type)
+            throws IOException {
+        try {
+            return json.keepUnknownFields(stored, reading, next, type);
+        }
+        catch (IllegalStateException ex) {
+            throw new IllegalStateException(
+                    describe(reading) + ". They cannot be kept, because " + ex.getMessage() + ". " + REMEDY);
+        }
+    }
+
+    private static String describe(Reading reading) {
+        return reading.unknown()
+            .entrySet()
+            .stream()
+            .map((own) -> "the fields " + own.getValue() + ", which " + own.getKey().getName() + " does not have")
+            .collect(Collectors.joining(", and ", "The state has ", ""));
+    }
+
+    private Object read(ChildKey key, byte[] bytes, Type type, boolean exact, UnknownFieldsHandler onUnknown) {
         Object known = this.recent.get(key, bytes, type);
         if (known != null) {
             return known;
@@ -157,27 +234,23 @@ public final class StateCodec {
             if (!(this.serializer instanceof JsonStateSerializer json)) {
                 return this.serializer.deserialize(bytes, type);
             }
-            Map<Class<?>, Set<String>> unknown = new LinkedHashMap<>();
-            Object state = json.deserialize(bytes, type, strict,
-                    (owner, name) -> unknown.computeIfAbsent(owner, (_) -> new TreeSet<>()).add(name));
-            unknown.forEach((owner, names) -> {
-                if (strict) {
-                    throw new IllegalStateException("The state has the fields " + names + ", which " + owner.getName()
-                            + " does not have. Deploy a version that has them, or rename or remove them in a @StateVersion migration."
-                            + " If they are values of getters that have been removed, name them in @JsonIgnoreProperties");
-                }
-                if (this.warned.add(owner)) {
-                    log.warn("The stored state of child {} has the fields {}, which {} does not have. Their values are"
-                            + " lost when the child next saves its state. If a field was renamed, add @JsonAlias with"
-                            + " its former name. This is logged once per class.", key, names, owner.getName());
-                }
-            });
-            return state;
+            Reading reading = json.read(bytes, type, exact);
+            if (!reading.isComplete()) {
+                onUnknown.handle(json, reading);
+            }
+            return reading.state();
         }
         catch (Exception | LinkageError | StackOverflowError ex) {
             throw new ChildStateException(key,
                     bytes.length + " bytes cannot be read as " + type.getTypeName() + ": " + FailureText.of(ex), ex);
         }
+    }
+
+    @FunctionalInterface
+    private interface UnknownFieldsHandler {
+
+        void handle(JsonStateSerializer json, Reading reading) throws IOException;
+
     }
 
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import io.processhub.ChildStateException;
@@ -32,6 +33,9 @@ public final class TransactionalState extends StateBinding implements State<Obje
     private final Semaphore lock = new Semaphore(1, true);
 
     private @Nullable OpenReads reads;
+
+    /** Whether a stored value has had fields that only another release has. */
+    private volatile boolean hasUnknownFields;
 
     public TransactionalState(Child child, ChildState stored, Type type) {
         super(child);
@@ -63,7 +67,14 @@ public final class TransactionalState extends StateBinding implements State<Obje
     }
 
     Object decode(byte[] bytes) {
-        return child().checkpoints().bytes().read(key(), bytes, this.type, true);
+        return child().checkpoints().bytes().readKeeping(key(), bytes, this.type, () -> this.hasUnknownFields = true);
+    }
+
+    /** Return what to store in place of the current bytes, given the encoded value. */
+    byte[] keepUnknownFields(Supplier<byte @Nullable []> current, byte[] next) {
+        byte[] replaced = this.hasUnknownFields ? current.get() : null;
+        return (replaced != null) ? child().checkpoints().bytes().keepUnknownFields(key(), replaced, next, this.type)
+                : next;
     }
 
     byte[] encode(Object value) {

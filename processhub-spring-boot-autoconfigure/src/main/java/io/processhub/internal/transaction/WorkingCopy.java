@@ -145,10 +145,13 @@ final class WorkingCopy {
                     "another thread has changed the state since this thread or an incomplete call read it. Use State.update, or read and change it within one transaction.",
                     null);
         }
-        this.state.requireRoom(bytes);
-        this.transaction.setState(bytes);
+        byte[] whole = (bytes != null)
+                ? this.state.keepUnknownFields(() -> this.state.state().<byte @Nullable []>read(this::current), bytes)
+                : null;
+        this.state.requireRoom(whole);
+        this.transaction.setState(whole);
         basedOn(stored);
-        this.source = bytes;
+        this.source = whole;
         this.value = next;
         this.baseline = (next == null || isImmutable(next)) ? null : bytes;
         this.loaded = true;

@@ -47,7 +47,14 @@ class StateVersionsTest {
     void addingAField() {
         runOn(Carrying.class, Original.class, Carrying.class, Setting.class, Carrying.class);
         assertThat(this.stored).contains("EUR");
-        assertRejectedBy(Original.class, "[currency]");
+        runOn(Original.class, Original.class, Carrying.class);
+        assertThat(this.stored).contains("EUR");
+    }
+
+    @Test
+    void renamingAFieldWithoutAVersionIsRejected() {
+        this.stored = "{\"amount\":1}";
+        assertRejectedBy(Original.class, "[amount]");
     }
 
     @Test

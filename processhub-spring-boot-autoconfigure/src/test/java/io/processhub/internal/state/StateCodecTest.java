@@ -272,7 +272,7 @@ class StateCodecTest {
     }
 
     private Object readStrictly(String json, Class<?> type) {
-        return this.codec.read(KEY, json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type, true);
+        return this.codec.readWhole(KEY, json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.EXISTING_PROPERTY, property = "kind")

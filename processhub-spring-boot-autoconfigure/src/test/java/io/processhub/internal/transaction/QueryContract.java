@@ -122,7 +122,7 @@ abstract class QueryContract {
 
     @ParameterizedTest
     @ValueSource(
-            strings = { "{\"amounts\":[1],\"currency\":\"EUR\"}", "{\"@version\":2,\"amounts\":[1]}", "\0PHSTAT\1cut" })
+            strings = { "{\"renamed\":[1],\"currency\":\"EUR\"}", "{\"@version\":2,\"amounts\":[1]}", "\0PHSTAT\1cut" })
     void unreadableStateStaysIntactUntilItIsRepaired(String content) throws Refused {
         Handle account = holding("durable", FixedPlacement.id(), 1);
         this.hub.stop(account.id()).join().orThrow();

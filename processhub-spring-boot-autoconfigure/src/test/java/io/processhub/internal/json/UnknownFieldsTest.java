@@ -1,0 +1,145 @@
+package io.processhub.internal.json;
+
+import java.util.List;
+import java.util.Map;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.processhub.HubEntity;
+import io.processhub.State;
+import io.processhub.test.ChildTestKit;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Tests how an older release writes a state that has the fields of a newer one. */
+class UnknownFieldsTest {
+
+    /** Each row has the stored value, what the older release sets, and the result. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {n:1,x:30}                         | {n:2}                     | {n:2,x:30}
+            {n:1,x:null}                       | {n:2}                     | {n:2,x:null}
+            {n:1,x:{a:[1.50,9007199254740993]}} | {n:2}                    | {n:2,x:{a:[1.50,9007199254740993]}}
+            {n:1,x:1,gone:2}                   | {n:2}                     | {n:2,x:1}
+            {one:{v:1,x:1}}                    | {one:{v:2}}               | {one:{v:2,x:1}}
+            {one:{v:1,x:1}}                    | {n:1}                     | {n:1}
+            {one:{v:1,x:1}}                    | {list:[{v:1}]}            | {list:[{v:1,x:1}]}
+            {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{b:{v:3}}}           | {map:{b:{v:3,x:2}}}
+            {map:{a:{v:1,x:1}}}                | {map:{}}                  | {map:{}}
+            {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2},{v:3},{v:1}]} | {list:[{v:2,x:2},{v:3},{v:1,x:1}]}
+            {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2}]}            | {list:[{v:2,x:2}]}
+            {list:[{v:1,x:1},{v:1,x:2}]}       | {list:[{v:1},{v:1}]}      | {list:[{v:1,x:1},{v:1,x:2}]}
+            {list:[{v:1,x:null}]}              | {list:[{v:2}]}            | {list:[{v:2}]}
+            {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Circle,v:2}} | {shape:{@type:Circle,v:2,x:1}}
+            {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Square,v:1}} | {shape:{@type:Square,v:1}}
+            """)
+    void olderReleaseKeepsUnknownFields(String stored, String next, String expected) {
+        try (ChildTestKit kit = start(json(stored))) {
+            kit.client(Editor.class).set(value(next));
+            kit.passivate();
+            kit.client(Editor.class).set(value(next));
+            assertThat(ValueJson.PLAIN.tree(kit.savedJson().orElseThrow()))
+                .isEqualTo(ValueJson.PLAIN.tree(json(expected)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {list:[{v:1,x:1}]}           | {list:[{v:2}]} | was changed or replaced
+            {list:[{v:1,x:1},{v:1,x:2}]} | {list:[{v:1}]} | differ only in them
+            {one:{x:1}}                  | {n:1}          | may have been renamed
+            {list:[{v:1,x:1},{x:2}]}     | {n:1}          | may have been renamed
+            """)
+    void valueThatCannotBeKeptIsRejected(String stored, String next, String cause) {
+        assertThatThrownBy(() -> {
+            try (ChildTestKit kit = start(json(stored))) {
+                try {
+                    kit.client(Editor.class).set(value(next));
+                }
+                finally {
+                    assertThat(kit.savedJson()).contains(json(stored));
+                }
+            }
+        }).hasMessageContainingAll("[x]", cause);
+    }
+
+    @Test
+    void changeInPlaceKeepsUnknownFieldsAndClearDeletesThem() {
+        try (ChildTestKit kit = start(json("{list:[],x:1}"))) {
+            kit.client(Editor.class).append();
+            assertThat(kit.savedJson().orElseThrow()).contains("\"x\":1", "[{\"v\":7}]");
+            kit.client(Editor.class).clear();
+            kit.client(Editor.class).set(value("{n:1}"));
+            assertThat(kit.savedJson().orElseThrow()).doesNotContain("\"x\"");
+        }
+    }
+
+    private static ChildTestKit start(String stored) {
+        return ChildTestKit.entity(Older.class, "1").stateJson(stored).start();
+    }
+
+    private static Value value(String text) {
+        return (Value) ValueJson.PLAIN.read(json(text), Value.class);
+    }
+
+    /** Quote the names, and add the fields of the root that the text omits. */
+    private static String json(String text) {
+        String quoted = text.replaceAll("([@a-z]+):", "\"$1\":")
+            .replaceAll("Circle|Square", "\"UnknownFieldsTest\\$$0\"");
+        var all = ValueJson.PLAIN.tree("{\"n\":0,\"one\":null,\"list\":null,\"map\":null,\"shape\":null}").asObject();
+        return all.setAll(ValueJson.PLAIN.tree(quoted).asObject()).toString();
+    }
+
+    @JsonIgnoreProperties("gone")
+    record Value(int n, @Nullable Item one, @Nullable List<Item> list, @Nullable Map<String, Item> map,
+            @Nullable Shape shape) {
+    }
+
+    record Item(int v) {
+    }
+
+    sealed interface Shape {
+
+    }
+
+    record Circle(int v) implements Shape {
+    }
+
+    record Square(int v) implements Shape {
+    }
+
+    interface Editor {
+
+        void set(Value value);
+
+        void append();
+
+        void clear();
+
+    }
+
+    @HubEntity("older")
+    record Older(State<Value> state) implements Editor {
+
+        @Override
+        public void set(Value value) {
+            this.state.set(value);
+        }
+
+        @Override
+        public void append() {
+            this.state.get().list().add(new Item(7));
+        }
+
+        @Override
+        public void clear() {
+            this.state.clear();
+        }
+
+    }
+
+}
