@@ -26,13 +26,14 @@ class SnippetsTest {
     /** Matches every version except that of the example application. */
     private static final Pattern VERSION = Pattern.compile("version>(?!1\\.0<)([\\w.-]+)</");
 
-    private static final List<String> LANGUAGES = List.of("java", "sql", "yaml", "xml", "bash", "text", "mermaid");
+    private static final List<String> LANGUAGES = List.of("java", "kotlin", "sql", "yaml", "xml", "bash", "text",
+            "mermaid");
 
     private static final List<String> SOURCES = sources();
 
     private static List<String> sources() {
         return Snippet.files(Snippet.ROOT)
-            .filter((file) -> file.toString().matches(".*/src/(main|test)/java/.*\\.java"))
+            .filter((file) -> file.toString().matches(".*/src/(main|test)/(java/.*\\.java|kotlin/.*\\.kt)"))
             .map((file) -> normalize(Snippet.read(file)))
             .toList();
     }
@@ -42,7 +43,7 @@ class SnippetsTest {
     }
 
     static List<Named<Snippet>> code() {
-        return Stream.of("java", "sql").flatMap((language) -> Snippet.all(language).stream()).toList();
+        return Stream.of("java", "kotlin", "sql").flatMap((language) -> Snippet.all(language).stream()).toList();
     }
 
     @ParameterizedTest

@@ -19,6 +19,7 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
@@ -69,8 +70,10 @@ final class LossySerializationGuard {
     }
 
     private static String cannotSet(Class<?> type) {
-        return type.getName() + " would lose its data: Jackson cannot set its fields " + names(type)
-                + ". Use a record, or a class with setters or a constructor that Jackson knows how to call";
+        return type.getName() + " would lose its data: Jackson cannot set its fields " + names(type) + ". "
+                + KotlinTypes.advice(type,
+                        "Use a record, or a class with setters or a constructor that Jackson knows how to call",
+                        KotlinTypes.DATA_CLASS);
     }
 
     /**
@@ -179,8 +182,8 @@ final class LossySerializationGuard {
             Class<?> type = description.getBeanClass();
             return (deserializer instanceof BeanDeserializerBase bean && bean.getPropertyCount() == 0
                     && bean.getValueInstantiator().canCreateUsingDefault()
-                    && description.get().findAnySetterAccessor() == null && !of(type).isEmpty())
-                            ? new EmptyOnlyDeserializer(type, bean) : deserializer;
+                    && description.get().findAnySetterAccessor() == null && !of(type).isEmpty()
+                    && !KotlinTypes.isObject(type)) ? new EmptyOnlyDeserializer(type, bean) : deserializer;
         }
 
     }
@@ -203,7 +206,10 @@ final class LossySerializationGuard {
             }
             context.reportBadDefinition(this.type,
                     this.type.getName() + " would lose its data: Jackson cannot read its fields " + names(this.type)
-                            + ". Use a record, or a class with getters");
+                            + ". "
+                            + KotlinTypes.advice(this.type, "Use a record, or a class with getters",
+                                    this.type.getName().startsWith("kotlin") ? KotlinTypes.SEALED_CLASS
+                                            : KotlinTypes.DATA_CLASS));
         }
 
         @Override
@@ -308,6 +314,12 @@ final class LossySerializationGuard {
         @Override
         public void resolve(DeserializationContext context) {
             this.bean.resolve(context);
+        }
+
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+            return (this.bean.createContextual(context, property) instanceof BeanDeserializerBase contextual)
+                    ? new EmptyOnlyDeserializer(this.type, contextual) : this;
         }
 
         @Override

@@ -32,6 +32,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.NullNode;
 
+import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -44,6 +45,9 @@ final class ValueComparison {
 
     private static final Difference CHANGED = new Difference("", "would be read back with a different value. Use a"
             + " record, give the field a getter and a setter, or mark it transient if it need not be stored");
+
+    private static final Difference CHANGED_IN_KOTLIN = new Difference("",
+            "would be read back with a different value. " + KotlinTypes.DATA_CLASS);
 
     private static final Difference REORDERED = new Difference("", "would lose its order or comparator. Use a List,"
             + " or a final field that is initialized with the comparator and has a getter but no setter");
@@ -171,7 +175,8 @@ final class ValueComparison {
             Difference difference = ignored.contains(part.name()) ? null : compare(value, other, part.ignored());
             if (difference != null) {
                 this.visited.remove(saved);
-                return difference.below("." + part.field().getName());
+                boolean inKotlin = difference.equals(CHANGED) && KotlinDetector.isKotlinType(saved.getClass());
+                return (inKotlin ? CHANGED_IN_KOTLIN : difference).below("." + part.field().getName());
             }
         }
         return null;
@@ -263,10 +268,11 @@ final class ValueComparison {
         if (this.untyped != null && ValueLayout.isOfJdk(copy.getClass()) && !(losesNanos && copy instanceof Date)) {
             return ValueLayout.isOfJdk(saved.getClass()) ? null : this.untyped.apply(saved);
         }
-        return new Difference("",
-                "is a " + saved.getClass().getTypeName() + " but would be read back as a "
-                        + copy.getClass().getTypeName()
-                        + ". Declare its actual type, use a sealed interface, or add @JsonTypeInfo and @JsonSubTypes");
+        return new Difference("", "is a " + saved.getClass().getTypeName() + " but would be read back as a "
+                + copy.getClass().getTypeName() + ". "
+                + KotlinTypes.advice(saved.getClass(),
+                        "Declare its actual type, use a sealed interface, or add @JsonTypeInfo and @JsonSubTypes",
+                        KotlinTypes.SEALED_CLASS));
     }
 
 }

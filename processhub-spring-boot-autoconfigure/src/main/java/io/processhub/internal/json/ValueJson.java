@@ -482,6 +482,11 @@ public final class ValueJson {
         }
 
         private static String needs(Class<?> type) {
+            if (KotlinDetector.isKotlinType(type)) {
+                return Modifier.isAbstract(type.getModifiers())
+                        ? " is abstract and has no type information. " + KotlinTypes.SEALED_CLASS
+                        : " cannot be created from JSON. " + KotlinTypes.DATA_CLASS;
+            }
             if (ClassUtils.isInnerClass(type)) {
                 return " cannot be created without an enclosing instance. Make the class static";
             }

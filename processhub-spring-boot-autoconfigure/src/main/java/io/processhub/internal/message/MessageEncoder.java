@@ -24,6 +24,7 @@ import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.StoredMessage.Invocation;
 import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.KotlinMethods;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
@@ -100,6 +101,10 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         }
         Method method = calls.getFirst().method();
         String id = ChildMethods.id(api, method);
+        String problem = KotlinMethods.findProblem(method);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
+        }
         if (ChildMethods.isAsync(method)) {
             throw new IllegalArgumentException("A message cannot invoke " + id
                     + ", because the work of a future is outside the call's transaction. Use a method that returns a value or void.");

@@ -141,14 +141,16 @@ public final class ChildClient implements InvocationHandler {
         }
 
         static String unsupportedReturnTypeMessage(Method method) {
-            return "return type of " + method + " is not supported (expected: a value, void, CompletableFuture, "
-                    + "CompletionStage or Future, or a reactive type if Reactor is on the class path)";
+            String problem = KotlinMethods.findProblem(method);
+            return (problem != null) ? problem
+                    : "return type of " + method + " is not supported (expected: a value, void, CompletableFuture, "
+                            + "CompletionStage or Future, or a reactive type if Reactor is on the class path)";
         }
 
         /** Return whether the method's return type is supported for remote calls. */
         static boolean canReply(Method method) {
             Class<?> type = method.getReturnType();
-            if (KotlinDetector.isSuspendingFunction(method)) {
+            if (KotlinDetector.isSuspendingFunction(method) || KotlinMethods.findProblem(method) != null) {
                 return false;
             }
             return returnsFuture(method) ? type.isAssignableFrom(CompletableFuture.class)

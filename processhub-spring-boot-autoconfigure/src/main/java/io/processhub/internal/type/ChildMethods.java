@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * The callable methods of a child type: {@link MessageReceiver#receive}, and the methods
@@ -187,7 +189,7 @@ public final class ChildMethods {
 
     /**
      * Return the method that a stored message names, even if its interface has since been
-     * renamed or moved.
+     * renamed or moved, or its Kotlin signature has changed harmlessly.
      */
     public @Nullable Target findStored(String id) {
         Target exact = find(id);
@@ -197,10 +199,26 @@ public final class ChildMethods {
                     .filter((target) -> unqualified(target.getKey()).equals(unqualified(id)))
                     .map(Map.Entry::getValue)
                     .findFirst()
-                    .orElse(null);
+                    .orElseGet(() -> findSuccessor(unqualified(id)));
     }
 
-    private static String unqualified(String id) {
+    /** Return the only Kotlin function that accepts the arguments of a signature. */
+    private @Nullable Target findSuccessor(String signature) {
+        List<String> parts = List.of(StringUtils.tokenizeToStringArray(signature, "(,)"));
+        List<Target> found = parts.isEmpty() ? List.of()
+                : this.targets.values()
+                    .stream()
+                    .filter((target) -> KotlinMethods.succeeds(target.method(), parts.getFirst(),
+                            parts.subList(1, parts.size())))
+                    .toList();
+        if (found.stream().map(Target::method).distinct().count() != 1) {
+            return null;
+        }
+        Target target = found.getFirst();
+        return new Target(target.method(), Arrays.copyOf(target.types(), parts.size() - 1), target.reply());
+    }
+
+    static String unqualified(String id) {
         return id.substring(id.indexOf('#') + 1).replaceAll("[^(,]*[.$]", "");
     }
 
@@ -239,7 +257,7 @@ public final class ChildMethods {
          */
         public @Nullable Object call(Object bean, @Nullable Object[] args) throws Throwable {
             try {
-                return this.method.invoke(bean, args);
+                return KotlinMethods.invoke(this.method, bean, args);
             }
             catch (InvocationTargetException ex) {
                 throw ex.getTargetException();

@@ -104,12 +104,29 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
                             + " has several constructors, and Spring cannot determine which one to call.",
                     "Annotate one of them with @Autowired.");
         }
+        requireSupportedKotlinTypes(name, type, stateType(beanName, type, beans));
         ResolvableType declared = declared(beanName, type, beans);
         return new ChildType(name, beanName, type, declared, argsTypeOf(declared), beans, annotation,
                 idleTimeout(annotation, type, beans), stateType(beanName, type, beans),
                 retention(annotation, type, beans),
                 !annotation.idleTimeout().isEmpty() && hasCallbacks(type, beans.getMergedBeanDefinition(beanName)),
                 startInterval(annotation, type, beans));
+    }
+
+    private static void requireSupportedKotlinTypes(String name, Class<?> type, @Nullable Type state) {
+        Stream<@Nullable String> problems = DeclaredTypes.interfaces(type)
+            .stream()
+            .filter((api) -> ChildMethods.isCallable(api, type))
+            .flatMap((api) -> Stream.of(api.getMethods()))
+            .filter((method) -> Modifier.isAbstract(method.getModifiers()))
+            .map(KotlinMethods::findProblem);
+        String problem = problems.filter(Objects::nonNull)
+            .findFirst()
+            .orElse((state != null) ? KotlinMethods.findProblem(state) : null);
+        if (problem != null) {
+            throw new HubStartException("Child type '" + name + "': " + problem,
+                    "Change the declaration in Kotlin as described.");
+        }
     }
 
     private static @Nullable Duration startInterval(HubProcess annotation, Class<?> type,

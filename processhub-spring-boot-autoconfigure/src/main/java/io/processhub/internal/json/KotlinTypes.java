@@ -1,0 +1,168 @@
+package io.processhub.internal.json;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.TypeVariable;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.jsontype.TypeSerializer;
+import tools.jackson.databind.ser.ValueSerializerModifier;
+
+import org.springframework.core.KotlinDetector;
+import org.springframework.util.ReflectionUtils;
+
+/** Corrects or rejects the Kotlin types that Jackson's Kotlin module would change. */
+final class KotlinTypes {
+
+    static final String DATA_CLASS = "Use a data class that declares all properties in its primary constructor,"
+            + " or mark a property @Transient if it need not be stored";
+
+    static final String SEALED_CLASS = "Declare its actual type, or use a sealed class. In place of"
+            + " a Flow, a Lazy or a function, use a List or the computed value";
+
+    private KotlinTypes() {
+    }
+
+    /** Return the advice in the language of a class. */
+    static String advice(Class<?> type, String java, String kotlin) {
+        return KotlinDetector.isKotlinType(type) ? kotlin : java;
+    }
+
+    /**
+     * Return whether a class is an {@code object}, which is read as its only instance.
+     */
+    static boolean isObject(Class<?> type) {
+        return KotlinDetector.isKotlinType(type) && Stream.of(type.getDeclaredFields())
+            .anyMatch((field) -> field.getName().equals("INSTANCE") && field.getType() == type
+                    && Modifier.isStatic(field.getModifiers()));
+    }
+
+    static final class Writing extends ValueSerializerModifier {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
+                ValueSerializer<?> serializer) {
+            Class<?> type = description.getBeanClass();
+            if (type.getName().equals("kotlin.Result")) {
+                return new Rejecting(type, " would be read back as a success. Use a sealed class for the outcomes");
+            }
+            return (isObject(type)
+                    && description.get().findProperties().stream().anyMatch(BeanPropertyDefinition::hasSetter))
+                            ? new Rejecting(type,
+                                    " is an object with a var, which all children would share. Use a data class")
+                            : serializer;
+        }
+
+    }
+
+    static final class Reading extends ValueDeserializerModifier {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
+                BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
+            Class<?> type = description.getBeanClass();
+            // An application's own deserializer takes precedence.
+            if (!KotlinDetector.isInlineClass(type) || !deserializer.getClass().getName().startsWith("tools.jackson.")
+                    || Stream.of(type.getDeclaredMethods())
+                        .anyMatch((one) -> one.isAnnotationPresent(JsonCreator.class))) {
+                return deserializer;
+            }
+            Field content = Stream.of(type.getDeclaredFields())
+                .filter((field) -> !Modifier.isStatic(field.getModifiers()))
+                .findFirst()
+                .orElseThrow();
+            return (content.getGenericType() instanceof Class<?> && !type.getName().equals("kotlin.time.Duration"))
+                    ? deserializer : new ValueClassDeserializer(content, config.getTypeFactory()
+                        .resolveMemberType(content.getGenericType(), description.getType().getBindings()));
+        }
+
+    }
+
+    private static final class Rejecting extends ValueSerializer<Object> {
+
+        private final Class<?> type;
+
+        private final String problem;
+
+        Rejecting(Class<?> type, String problem) {
+            this.type = type;
+            this.problem = problem;
+        }
+
+        @Override
+        public void serialize(Object value, JsonGenerator generator, SerializationContext context) {
+            context.reportBadDefinition(this.type, this.type.getName() + this.problem);
+        }
+
+        @Override
+        public void serializeWithType(Object value, JsonGenerator generator, SerializationContext context,
+                TypeSerializer types) {
+            serialize(value, generator, context);
+        }
+
+    }
+
+    /**
+     * Reads a value class from its content. The Kotlin module ignores the type arguments
+     * of the content, and cannot read a duration.
+     */
+    private static final class ValueClassDeserializer extends ValueDeserializer<Object> {
+
+        private final Field field;
+
+        private final JavaType content;
+
+        private final Method constructor;
+
+        private final Method box;
+
+        ValueClassDeserializer(Field field, JavaType content) {
+            this.field = field;
+            this.content = content;
+            this.constructor = method("constructor-impl", field);
+            this.box = method("box-impl", field);
+        }
+
+        private static Method method(String name, Field field) {
+            Method method = Objects
+                .requireNonNull(ReflectionUtils.findMethod(field.getDeclaringClass(), name, field.getType()));
+            ReflectionUtils.makeAccessible(method);
+            return method;
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+            if (this.field.getGenericType() instanceof TypeVariable && this.content.isJavaLangObject()
+                    && parser.currentToken().isStructStart()) {
+                Class<?> type = this.field.getDeclaringClass();
+                return context.reportBadDefinition(type,
+                        type.getName() + " is a value class whose content has no known type here. Use a data class");
+            }
+            Object value = context.readValue(parser, this.content);
+            return ReflectionUtils.invokeMethod(this.box, null,
+                    ReflectionUtils.invokeMethod(this.constructor, null, value));
+        }
+
+    }
+
+}

@@ -1,0 +1,95 @@
+@file:OptIn(kotlin.uuid.ExperimentalUuidApi::class)
+
+package io.processhub.internal.json
+
+import java.lang.reflect.ParameterizedType
+import java.lang.reflect.Type
+import kotlin.time.Duration
+import kotlin.time.Duration.Companion.seconds
+
+import io.processhub.internal.json.KotlinValues.Isin
+import io.processhub.internal.json.KotlinValues.Mail
+import io.processhub.internal.json.KotlinValues.Pieces
+import io.processhub.internal.json.KotlinValues.Side
+
+/** A value with its declared type. */
+class Sample(val type: Type, val value: Any?)
+
+abstract class TypeToken<T>
+
+private inline fun <reified T> case(value: T) =
+    Sample((object : TypeToken<T>() {}.javaClass.genericSuperclass as ParameterizedType).actualTypeArguments[0], value)
+
+data class Box<T>(val content: T)
+
+@JvmInline
+value class Mails(val all: List<Mail>)
+
+@JvmInline
+value class Wrapper<T>(val content: T)
+
+sealed class Door(val passable: Boolean) {
+
+    data object Closed : Door(false)
+
+    data class Open(val width: Int) : Door(true)
+
+}
+
+data object Marker
+
+class Hidden(count: Int) {
+
+    private val twice = count * 2
+
+    override fun equals(other: Any?) = other is Hidden && other.twice == twice
+
+    override fun hashCode() = twice
+
+}
+
+/** The JVM declares these properties with their underlying types. */
+data class Unboxed(val time: Duration, val count: UInt, val mails: Mails, val door: Door, val until: Duration?)
+
+data class Outcome(val result: Result<Int>)
+
+val samples = listOf(
+    case<Int>(7),
+    case<Int?>(null),
+    case<Char>('x'),
+    case<UInt>(UInt.MAX_VALUE),
+    case<ULong>(ULong.MAX_VALUE),
+    case<ByteArray>(byteArrayOf(1)),
+    case<Array<String>>(arrayOf("a")),
+    case<List<Long>>(emptyList()),
+    case<Set<Long>>(setOf(2, 1)),
+    case<Map<Isin, Pieces>>(mapOf(Isin("a") to Pieces(1))),
+    case<ArrayDeque<Int>>(ArrayDeque(listOf(1))),
+    case<List<Int>>(buildList { add(1) }),
+    case<Pair<String, Long>>("a" to 1),
+    case<IntRange>(1..3),
+    case<LongRange>(1L..3L),
+    case<Regex>(Regex("a", RegexOption.IGNORE_CASE)),
+    case<Duration>(5.seconds),
+    case<Isin>(Isin("a")),
+    case<Pieces?>(Pieces(1)),
+    case<Mails>(Mails(listOf(Mail("a")))),
+    case<Wrapper<Mail>>(Wrapper(Mail("a"))),
+    case<Mail>(Mail("a", note = null)),
+    case<Side>(Side.ASK),
+    case<Door>(Door.Closed),
+    case<Door>(Door.Open(1)),
+    case<Marker>(Marker),
+    case<Unit>(Unit),
+    case<Result<Int>>(Result.success(1)),
+    case<Result<Int>>(Result.failure(IllegalStateException())),
+    case<Sequence<Int>>(sequenceOf(1)),
+    case<() -> Int>({ 1 }),
+    case<Lazy<Int>>(lazyOf(1)),
+    case<Hidden>(Hidden(1)),
+    case<Any>(Mail("a")),
+    case<kotlin.time.Instant>(kotlin.time.Instant.fromEpochSeconds(1)),
+    case<kotlin.uuid.Uuid>(kotlin.uuid.Uuid.fromLongs(1, 2)),
+    case<Unboxed>(Unboxed(5.seconds, UInt.MAX_VALUE, Mails(listOf(Mail("a"))), Door.Closed, 1.seconds)),
+    case<Outcome>(Outcome(Result.failure(IllegalStateException()))),
+)
