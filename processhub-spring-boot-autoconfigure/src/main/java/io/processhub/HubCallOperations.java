@@ -146,9 +146,9 @@ public interface HubCallOperations {
      * <p>
      * The interface can be generic. A default method that the child does not override
      * runs on the caller's side. The elements of a {@code Flux} arrive together when it
-     * completes. Methods that return a {@code Stream} and Kotlin {@code suspend}
-     * functions are not supported. If the child throws an exception, the caller receives
-     * its type name, message and causes.
+     * completes. A Kotlin {@code suspend} function suspends its caller. Methods that
+     * return a {@code Stream} are not supported. If the child throws an exception, the
+     * caller receives its type name, message and causes.
      * @param <T> the interface type
      * @param api an interface that the child implements
      * @param id the child ID

@@ -54,6 +54,8 @@ enum Concern {
             "OpenReads", "UnitOfWork",
             // Reactor sets this mark around every operator of a transaction.
             "ReactiveTransactions",
+            // Kotlin sets this mark on each thread that resumes a call's coroutine.
+            "Coroutines",
             // These pass one extra argument through a method of Spring.
             "SpringChildTypes", "ChildListenerMethod"),
 

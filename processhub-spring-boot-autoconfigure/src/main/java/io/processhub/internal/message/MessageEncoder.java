@@ -7,6 +7,7 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +86,8 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         List<Recorded> calls = new ArrayList<>();
         T recorder = api
             .cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] { api }, (_, method, args) -> {
-                calls.add(new Recorded(method, (args != null) ? args : new Object[0]));
+                calls.add(new Recorded(method,
+                        (args != null) ? Arrays.copyOf(args, KotlinMethods.parameterCount(method)) : new Object[0]));
                 return (method.getReturnType() == void.class) ? null
                         : Array.get(Array.newInstance(method.getReturnType(), 1), 0);
             }));

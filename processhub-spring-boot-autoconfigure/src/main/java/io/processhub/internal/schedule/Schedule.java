@@ -6,8 +6,6 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.Arrays;
-import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -16,6 +14,8 @@ import io.processhub.ScheduledRun;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.time.Time;
+import io.processhub.internal.type.Coroutines;
+import io.processhub.internal.type.KotlinMethods;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
@@ -30,6 +30,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.support.CronExpression;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * A validated {@link HubScheduled} annotation and its method.
@@ -75,13 +76,15 @@ record Schedule(String name, String hub, Timetable timetable, HubScheduled annot
     private static void requireInvocable(String beanName, Method method, ConfigurableListableBeanFactory beans) {
         Assert.isTrue(beans.isSingleton(beanName), "its bean '" + beanName + "' must be a singleton");
         Assert.isTrue(
-                method.getReturnType() == void.class && !KotlinDetector.isSuspendingFunction(method)
+                (KotlinDetector.isSuspendingFunction(method) ? Coroutines.resultType(method)
+                        : method.getReturnType()) == void.class
                         && !AnnotatedElementUtils.hasAnnotation(method, Async.class)
                         && !AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class),
                 "it must return void and must not be asynchronous, because the hub has to know when a run has ended");
-        Assert.isTrue(
-                method.getParameterCount() == 0
-                        || List.of(ScheduledRun.class).equals(Arrays.asList(method.getParameterTypes())),
+        String problem = KotlinMethods.findProblem(method);
+        Assert.isTrue(problem == null, () -> StringUtils.trimTrailingCharacter(String.valueOf(problem), '.'));
+        int parameters = KotlinMethods.parameterCount(method);
+        Assert.isTrue(parameters == 0 || parameters == 1 && method.getParameterTypes()[0] == ScheduledRun.class,
                 "it must take no parameter or one ScheduledRun");
         Assert.isTrue(!Modifier.isStatic(method.getModifiers()), "it must not be static");
         Assert.isTrue(!AnnotatedElementUtils.hasAnnotation(method, Scheduled.class),
@@ -139,8 +142,13 @@ record Schedule(String name, String hub, Timetable timetable, HubScheduled annot
     void invoke(BeanFactory beans, ScheduledRun run) throws Throwable {
         Object bean = beans.getBean(this.beanName);
         Method invocable = AopUtils.selectInvocableMethod(this.method, bean.getClass());
-        AopUtils.invokeJoinpointUsingReflection(bean, invocable,
-                (invocable.getParameterCount() == 0) ? new Object[0] : new Object[] { run });
+        Object[] args = (KotlinMethods.parameterCount(invocable) == 0) ? new Object[0] : new Object[] { run };
+        if (KotlinDetector.isSuspendingFunction(invocable)) {
+            Coroutines.call(invocable, bean, args);
+        }
+        else {
+            AopUtils.invokeJoinpointUsingReflection(bean, invocable, args);
+        }
     }
 
 }

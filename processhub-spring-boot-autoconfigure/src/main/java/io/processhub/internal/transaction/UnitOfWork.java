@@ -24,6 +24,7 @@ import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.CallTransaction.Committed;
 import io.processhub.internal.transaction.CallTransaction.Trigger;
+import io.processhub.internal.type.Coroutines;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
 
@@ -158,6 +159,7 @@ public class UnitOfWork {
 
     /** Run an action in the current unit of a child, or in a new one. */
     public static <T extends @Nullable Object> T within(StateBinding child, Function<UnitOfWork, T> action) {
+        Coroutines.requireCallThread();
         UnitOfWork current = current();
         UnitOfWork unit = (current != null && current.child == child) ? current : new UnitOfWork(child, null);
         if (isInSpringTransaction()) {
@@ -186,6 +188,7 @@ public class UnitOfWork {
      * whether there is such work.
      */
     public static boolean addToCurrent(MessageChange change, MessageOutbox target) {
+        Coroutines.requireCallThread();
         StateBinding child = currentChild();
         // The callbacks of an ended transaction report its outcome, whatever becomes of
         // the call.

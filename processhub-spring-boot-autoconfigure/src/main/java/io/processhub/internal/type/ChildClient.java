@@ -150,7 +150,7 @@ public final class ChildClient implements InvocationHandler {
         /** Return whether the method's return type is supported for remote calls. */
         static boolean canReply(Method method) {
             Class<?> type = method.getReturnType();
-            if (KotlinDetector.isSuspendingFunction(method) || KotlinMethods.findProblem(method) != null) {
+            if (KotlinMethods.findProblem(method) != null) {
                 return false;
             }
             return returnsFuture(method) ? type.isAssignableFrom(CompletableFuture.class)
@@ -197,6 +197,9 @@ public final class ChildClient implements InvocationHandler {
         if (target == null) {
             return runDefaultLocally(proxy, method, args);
         }
+        if (KotlinDetector.isSuspendingFunction(method)) {
+            return Coroutines.suspendUntil(invokeAsync(proxy, method, args, target), method, args);
+        }
         if (!target.async()) {
             EventLoops.warnIfBlocked(this.api, method.getName());
             return method.isDefault() ? callOrRunDefault(proxy, method, args, target)
@@ -225,7 +228,10 @@ public final class ChildClient implements InvocationHandler {
         if (this.options.declaredExceptions()) {
             signature = new Signature(signature.id(), signature.parameters(), signature.reply(), target.exceptions());
         }
-        return this.calls.call(this.key, signature, args, timeout(target));
+        // The last argument of a suspend function is its continuation.
+        int count = signature.parameters().length;
+        return this.calls.call(this.key, signature, (args.length > count) ? Arrays.copyOf(args, count) : args,
+                timeout(target));
     }
 
     private Duration timeout(Target target) {
@@ -268,7 +274,7 @@ public final class ChildClient implements InvocationHandler {
     }
 
     private boolean isSerializable(@Nullable Object[] args, Target target) {
-        return IntStream.range(0, args.length)
+        return IntStream.range(0, target.signature().parameters().length)
             .allMatch((i) -> this.json.isWritable(args[i], target.signature().parameters()[i]));
     }
 
@@ -282,6 +288,13 @@ public final class ChildClient implements InvocationHandler {
     @SuppressWarnings("unchecked")
     private CompletableFuture<@Nullable Object> runDefaultAsFuture(Object proxy, Method method, @Nullable Object[] args,
             Target target) {
+        if (KotlinDetector.isSuspendingFunction(method)) {
+            return Coroutines.start(args, (continuation) -> {
+                @Nullable Object[] own = args.clone();
+                own[own.length - 1] = continuation;
+                return runDefaultLocally(proxy, method, own);
+            });
+        }
         try {
             CompletionStage<?> answer = ReactiveReturnAdapter.future(runDefaultLocally(proxy, method, args),
                     timeout(target));

@@ -1,6 +1,7 @@
 package io.processhub.internal.type;
 
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -10,6 +11,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ApplicationListenerMethodAdapter;
 import org.springframework.context.event.EventListenerFactory;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.transaction.event.TransactionalApplicationListenerMethodAdapter;
 
@@ -30,12 +32,14 @@ final class ChildListenerMethod {
     /** The running children whose beans are of one class. */
     private record Receivers(ChildEventListeners.ChildBean child, Class<?> type) {
 
-        void deliver(Method method, Supplier<@Nullable Object> invocation, Consumer<Object> results) {
+        void deliver(Method method, @Nullable Object[] args, Supplier<@Nullable Object> invocation,
+                Consumer<Object> results) {
             this.child.deliver(this.type, method.getName(), (bean, inbox) -> {
                 // Rejects a private method of a proxy, as Spring does for other beans.
                 AopUtils.selectInvocableMethod(method, bean.getClass());
                 ScopedValue.where(TARGET, bean).run(() -> {
-                    Object result = invocation.get();
+                    Object result = KotlinDetector.isSuspendingFunction(method) ? Coroutines.callUnchecked(method, bean,
+                            Arrays.copyOf(args, KotlinMethods.parameterCount(method))) : invocation.get();
                     if (result != null) {
                         results.accept(ReactiveReturnAdapter.observe(result, inbox::continuesUntil));
                     }
@@ -82,7 +86,7 @@ final class ChildListenerMethod {
 
         @Override
         protected @Nullable Object doInvoke(@Nullable Object... args) {
-            this.receivers.deliver(getTargetMethod(), () -> super.doInvoke(args), this::handleResult);
+            this.receivers.deliver(getTargetMethod(), args, () -> super.doInvoke(args), this::handleResult);
             return null;
         }
 
@@ -113,7 +117,7 @@ final class ChildListenerMethod {
 
         @Override
         protected @Nullable Object doInvoke(@Nullable Object... args) {
-            this.receivers.deliver(getTargetMethod(), () -> super.doInvoke(args), this::handleResult);
+            this.receivers.deliver(getTargetMethod(), args, () -> super.doInvoke(args), this::handleResult);
             return null;
         }
 

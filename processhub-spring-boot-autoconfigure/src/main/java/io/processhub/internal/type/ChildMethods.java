@@ -19,6 +19,7 @@ import io.processhub.internal.json.DeclaredTypes;
 import io.processhub.internal.json.PerTypeCache;
 import org.jspecify.annotations.Nullable;
 
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
@@ -121,12 +122,16 @@ public final class ChildMethods {
      */
     public static Type[] parameters(Method method, ResolvableType owner) {
         return Arrays.stream(method.getGenericParameterTypes())
+            .limit(KotlinMethods.parameterCount(method))
             .map((parameter) -> DeclaredTypes.of(parameter, owner))
             .toArray(Type[]::new);
     }
 
     /** Return the type of a method's reply, unwrapping futures and reactive types. */
     static Type reply(Method method, ResolvableType owner) {
+        if (KotlinDetector.isSuspendingFunction(method)) {
+            return DeclaredTypes.of(Coroutines.resultType(method), owner);
+        }
         ResolvableType type = ResolvableType.forType(method.getGenericReturnType(), owner);
         if (ReactiveReturnAdapter.isKnown(method.getReturnType())) {
             return DeclaredTypes.of(ReactiveReturnAdapter.content(type));
@@ -135,10 +140,14 @@ public final class ChildMethods {
                 || CompletionStage.class.isAssignableFrom(method.getReturnType()) ? type.getGeneric(0) : type);
     }
 
-    /** Return the ID that identifies a method in messages between members. */
+    /**
+     * Return the ID that identifies a method in messages between members. It does not
+     * depend on whether a Kotlin function suspends.
+     */
     public static String id(Class<?> api, Method method) {
         return api.getName() + '#' + method.getName()
                 + Arrays.stream(method.getParameterTypes())
+                    .limit(KotlinMethods.parameterCount(method))
                     .map(Class::getName)
                     .collect(Collectors.joining(",", "(", ")"));
     }
@@ -256,6 +265,9 @@ public final class ChildMethods {
          * @throws Throwable any exception that the method throws
          */
         public @Nullable Object call(Object bean, @Nullable Object[] args) throws Throwable {
+            if (KotlinDetector.isSuspendingFunction(this.method)) {
+                return Coroutines.call(this.method, bean, args);
+            }
             try {
                 return KotlinMethods.invoke(this.method, bean, args);
             }

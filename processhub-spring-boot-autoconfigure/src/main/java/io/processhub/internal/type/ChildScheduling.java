@@ -1,5 +1,6 @@
 package io.processhub.internal.type;
 
+import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,11 +17,14 @@ import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -96,10 +100,50 @@ public final class ChildScheduling implements MergedBeanDefinitionPostProcessor,
         }
         // This post-processor is given no scheduler, so it parses the annotations without
         // running the methods.
-        ScheduledAnnotationBeanPostProcessor parser = new ScheduledAnnotationBeanPostProcessor();
+        ScheduledAnnotationBeanPostProcessor parser = new Parser();
         parser.setEmbeddedValueResolver(new EmbeddedValueResolver(beans()));
         parser.postProcessAfterInitialization(bean, name);
         return new ChildSchedule(parser, inbox);
+    }
+
+    /**
+     * Presents a suspend function as a blocking method, which Spring would only start.
+     */
+    private static final class Parser extends ScheduledAnnotationBeanPostProcessor {
+
+        @Override
+        protected void processScheduled(Scheduled scheduled, Method method, Object bean) {
+            if (KotlinDetector.isSuspendingFunction(method)) {
+                Assert.state(KotlinMethods.parameterCount(method) == 0,
+                        () -> "The @Scheduled function " + method + " must not have parameters");
+                super.processScheduled(scheduled, ClassUtils.getMethod(Runnable.class, "run"),
+                        new SuspendFunction(method, bean));
+            }
+            else {
+                super.processScheduled(scheduled, method, bean);
+            }
+        }
+
+        @Override
+        protected Runnable createRunnable(Object target, Method method, @Nullable String qualifier) {
+            return (target instanceof SuspendFunction function) ? function
+                    : super.createRunnable(target, method, qualifier);
+        }
+
+    }
+
+    private record SuspendFunction(Method method, Object bean) implements Runnable {
+
+        @Override
+        public void run() {
+            Coroutines.callUnchecked(this.method, this.bean);
+        }
+
+        @Override
+        public String toString() {
+            return ClassUtils.getQualifiedMethodName(this.method);
+        }
+
     }
 
 }

@@ -46,6 +46,10 @@ public final class KotlinMethods {
         if (RESULT.matcher(method.toGenericString()).find()) {
             return name + RESULT_PROBLEM;
         }
+        String suspending = KotlinDetector.isSuspendingFunction(method) ? Coroutines.findProblem(method) : null;
+        if (suspending != null) {
+            return name + suspending;
+        }
         String erased = method.getName().contains("-") ? erasedValueClass(method) : null;
         return (erased == null) ? null : erased.equals("kotlin.Result") ? name + RESULT_PROBLEM
                 : name + " uses " + erased + ", whose content has no declared type on the JVM. Use a data class.";
@@ -71,7 +75,7 @@ public final class KotlinMethods {
     /**
      * Return the number of parameters, without the continuation of a suspend function.
      */
-    static int parameterCount(Method method) {
+    public static int parameterCount(Method method) {
         return method.getParameterCount() - (KotlinDetector.isSuspendingFunction(method) ? 1 : 0);
     }
 

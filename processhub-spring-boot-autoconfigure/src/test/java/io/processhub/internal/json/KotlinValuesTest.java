@@ -4,15 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.processhub.CallOptions;
-import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.Role;
 import io.processhub.internal.test.StandaloneChildRunner;
 import io.processhub.internal.type.ArgsJson;
-import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
@@ -63,16 +60,6 @@ class KotlinValuesTest {
 
     private static Object kotlin(String name) throws Exception {
         return ValueSamples.value(Class.forName("io.processhub.internal.json.KotlinValues").getField(name));
-    }
-
-    @Test
-    void suspendFunctionsAreRejected() throws Exception {
-        Class<?> api = Class.forName("io.processhub.internal.json.KotlinValues$Suspending");
-        assertThatExceptionOfType(IllegalArgumentException.class).isThrownBy(
-                () -> ChildClient.of(api, new ChildKey("a"), CallOptions.defaults(), (key, method, args, timeout) -> {
-                    throw new AssertionError(method);
-                }, JSON))
-            .withMessageContaining("Suspending.mail(kotlin.coroutines.Continuation) is not supported");
     }
 
     @ParameterizedTest

@@ -78,12 +78,6 @@ object KotlinValues {
 
     }
 
-    interface Suspending {
-
-        suspend fun mail(): Mail
-
-    }
-
     enum class Side { BID, ASK }
 
     sealed interface Shape {

@@ -1,0 +1,215 @@
+package io.processhub.internal.type;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+import io.processhub.ProcessHubException;
+import kotlin.Unit;
+import kotlin.coroutines.Continuation;
+import kotlin.coroutines.ContinuationKt;
+import kotlin.coroutines.CoroutineContext;
+import kotlin.coroutines.intrinsics.IntrinsicsKt;
+import kotlin.jvm.functions.Function1;
+import kotlinx.coroutines.BuildersKt;
+import kotlinx.coroutines.CoroutineScopeKt;
+import kotlinx.coroutines.CoroutineStart;
+import kotlinx.coroutines.Job;
+import kotlinx.coroutines.ThreadContextElementKt;
+import kotlinx.coroutines.future.FutureKt;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Supports Kotlin's {@code suspend} functions. A child's function runs in an event loop
+ * on the virtual thread of its call, which it occupies until it returns. It therefore has
+ * the order and the transaction of a blocking method.
+ */
+public final class Coroutines {
+
+    private static final boolean IS_PRESENT = ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt",
+            Coroutines.class.getClassLoader());
+
+    /** The thread of the call whose coroutine the current thread is running. */
+    private static final ThreadLocal<@Nullable Thread> CALL_THREAD = new ThreadLocal<>();
+
+    /**
+     * Completes a function within the advice of its bean. Spring would only create a
+     * publisher there, so a JDBC transaction would end before the function begins.
+     */
+    private static final Advisor INNERMOST = new DefaultPointcutAdvisor((MethodInterceptor) (invocation) -> {
+        Method method = invocation.getMethod();
+        return (KotlinDetector.isSuspendingFunction(method) && Thread.currentThread().equals(CALL_THREAD.get()))
+                ? call(method, Objects.requireNonNull(invocation.getThis()),
+                        Arrays.copyOf(invocation.getArguments(), KotlinMethods.parameterCount(method)))
+                : invocation.proceed();
+    });
+
+    private Coroutines() {
+    }
+
+    /** Return why a suspend function cannot be called, or {@code null} if it can. */
+    static @Nullable String findProblem(Method method) {
+        if (!IS_PRESENT) {
+            return " is a suspend function. Add org.jetbrains.kotlinx:kotlinx-coroutines-reactor to the class path.";
+        }
+        return ChildMethods.isAsync(resultClass(method))
+                ? " is a suspend function that returns a Flow, a publisher or a future. Remove suspend, or return the value."
+                : null;
+    }
+
+    /** Return the declared result of a suspend function, with void for Unit. */
+    public static Type resultType(Method method) {
+        Type last = method.getGenericParameterTypes()[method.getParameterCount() - 1];
+        Type type = (last instanceof ParameterizedType continuation) ? continuation.getActualTypeArguments()[0]
+                : Object.class;
+        if (type instanceof WildcardType wildcard) {
+            type = (wildcard.getLowerBounds().length > 0) ? wildcard.getLowerBounds()[0] : Object.class;
+        }
+        return type.getTypeName().equals("kotlin.Unit") ? void.class : type;
+    }
+
+    private static Class<?> resultClass(Method method) {
+        return ResolvableType.forType(resultType(method)).toClass();
+    }
+
+    /**
+     * Run a suspend function to its end on the current thread.
+     * @param args the arguments without a continuation
+     * @return the result, which is {@code null} for Unit
+     * @throws Throwable what the function throws
+     */
+    public static @Nullable Object call(Method method, Object bean, @Nullable Object[] args) throws Throwable {
+        Assert.state(IS_PRESENT, () -> method + findProblem(method));
+        completeWithinAdvice(bean);
+        ReflectionUtils.makeAccessible(method);
+        Object result = Kotlin.runBlocking((continuation) -> KotlinMethods.invoke(method, bean, args, continuation));
+        // A function that has not suspended returns the content of a value class.
+        Class<?> type = resultClass(method);
+        if (result != null && KotlinDetector.isInlineClass(type) && !type.isInstance(result)) {
+            Method box = ClassUtils.getMethod(type, "box-impl",
+                    ClassUtils.getMethod(type, "unbox-impl").getReturnType());
+            ReflectionUtils.makeAccessible(box);
+            return box.invoke(null, result);
+        }
+        return result;
+    }
+
+    /** Run a suspend function of a bean that may be a proxy, for use as a callback. */
+    static @Nullable Object callUnchecked(Method method, Object bean, @Nullable Object... args) {
+        try {
+            return call(AopUtils.selectInvocableMethod(method, bean.getClass()), bean, args);
+        }
+        catch (Throwable ex) {
+            ReflectionUtils.rethrowRuntimeException(ex);
+            return null;
+        }
+    }
+
+    private static void completeWithinAdvice(Object bean) {
+        if (AopProxyUtils.getSingletonTarget(bean) instanceof Advised inner) {
+            completeWithinAdvice(inner);
+        }
+        else if (bean instanceof Advised proxy && !proxy.isFrozen()) {
+            synchronized (proxy) {
+                if (proxy.indexOf(INNERMOST) < 0) {
+                    proxy.addAdvisor(INNERMOST);
+                }
+            }
+        }
+    }
+
+    /** Reject a change that a call's coroutine makes on another thread. */
+    public static void requireCallThread() {
+        Thread call = IS_PRESENT ? CALL_THREAD.get() : null;
+        if (call != null && !call.equals(Thread.currentThread())) {
+            throw new ProcessHubException(
+                    "The state and messages cannot be used on another dispatcher, because the call's transaction belongs to its"
+                            + " own thread. Return the result from withContext, and use the state or send the message after it.");
+        }
+    }
+
+    /**
+     * Suspend the caller of a proxy until a reply arrives.
+     * @return the value that the proxy's method has to return
+     */
+    static Object suspendUntil(CompletableFuture<@Nullable Object> reply, Method method, @Nullable Object[] args) {
+        return Kotlin.suspendUntil(reply, resultType(method) == void.class,
+                Objects.requireNonNull(args[args.length - 1]));
+    }
+
+    /** Start a function in the context of a caller's continuation. */
+    static CompletableFuture<@Nullable Object> start(@Nullable Object[] args, Body body) {
+        return Kotlin.start(Objects.requireNonNull(args[args.length - 1]), body);
+    }
+
+    /** The invocation of a suspend function. */
+    @FunctionalInterface
+    interface Body {
+
+        @Nullable Object run(Object continuation) throws Throwable;
+
+    }
+
+    /** Inner class that avoids a hard dependency on Kotlin. */
+    @SuppressWarnings("unchecked")
+    private static final class Kotlin {
+
+        static @Nullable Object runBlocking(Body body) throws InterruptedException {
+            Object result = BuildersKt.<Object>runBlocking(
+                    ThreadContextElementKt.asContextElement(CALL_THREAD, Thread.currentThread()),
+                    (_, continuation) -> run(body, continuation));
+            return (result instanceof Unit) ? null : result;
+        }
+
+        static CompletableFuture<@Nullable Object> start(Object caller, Body body) {
+            CoroutineContext context = ((Continuation<?>) caller).getContext().minusKey(Job.Key);
+            return FutureKt.<@Nullable Object>future(CoroutineScopeKt.CoroutineScope(context), context,
+                    CoroutineStart.DEFAULT, (_, continuation) -> run(body, continuation));
+        }
+
+        /**
+         * Always suspend, because a proxy would wrap a checked exception that it throws
+         * directly.
+         */
+        static Object suspendUntil(CompletableFuture<@Nullable Object> reply, boolean unit, Object caller) {
+            CompletableFuture<@Nullable Object> result = unit ? reply.thenApply((_) -> Unit.INSTANCE) : reply;
+            Function1<Continuation<@Nullable Object>, @Nullable Object> await = (continuation) -> FutureKt.await(result,
+                    continuation);
+            ContinuationKt.startCoroutine((Function1<Continuation<? super Object>, Object>) (Object) await,
+                    IntrinsicsKt.intercepted((Continuation<Object>) caller));
+            return IntrinsicsKt.getCOROUTINE_SUSPENDED();
+        }
+
+        /** Kotlin has no checked exceptions, so any exception is passed on as it is. */
+        private static <E extends Throwable> @Nullable Object run(Body body, Object continuation) throws E {
+            try {
+                return body.run(continuation);
+            }
+            catch (InvocationTargetException ex) {
+                throw (E) ex.getTargetException();
+            }
+            catch (Throwable ex) {
+                throw (E) ex;
+            }
+        }
+
+    }
+
+}

@@ -1,0 +1,274 @@
+package io.processhub.internal.type
+
+import java.io.IOException
+import java.util.concurrent.CopyOnWriteArrayList
+import javax.sql.DataSource
+
+import io.processhub.CallOptions
+import io.processhub.HubEntity
+import io.processhub.HubMessage
+import io.processhub.HubScheduled
+import io.processhub.ProcessHubOperations
+import io.processhub.State
+import io.processhub.examples.kotlin.Thermostat
+import io.processhub.examples.kotlin.ThermostatEntity
+import io.processhub.examples.kotlin.warmUp
+import io.processhub.examples.kotlin.warmUpLater
+import io.processhub.internal.json.KotlinValues.Mail
+import io.processhub.internal.json.Mails
+import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.CoroutineStart
+import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.async
+import kotlinx.coroutines.delay
+import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.flowOf
+import kotlinx.coroutines.flow.toList
+import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withContext
+import org.assertj.core.api.Assertions.assertThat
+import org.assertj.core.api.Assertions.assertThatThrownBy
+import org.awaitility.Awaitility.await
+import org.junit.jupiter.api.Test
+import org.springframework.context.ApplicationContext
+import org.springframework.context.annotation.Bean
+import org.springframework.context.annotation.Import
+import org.springframework.context.event.EventListener
+import org.springframework.jdbc.core.JdbcTemplate
+import org.springframework.jdbc.support.JdbcTransactionManager
+import org.springframework.scheduling.annotation.EnableScheduling
+import org.springframework.scheduling.annotation.Scheduled
+import org.springframework.transaction.annotation.EnableTransactionManagement
+import org.springframework.transaction.annotation.Transactional
+import org.springframework.transaction.support.TransactionSynchronizationManager
+
+/**
+ * The tests of `suspend` functions. `SuspendClusterTest` starts their application, because Kotlin is compiled before the
+ * harnesses.
+ */
+abstract class SuspendContract {
+
+    protected abstract fun context(): ApplicationContext
+
+    private val hub get() = context().getBean(ProcessHubOperations::class.java)
+
+    private val jdbc get() = context().getBean(JdbcTemplate::class.java)
+
+    private fun tally(id: String) = hub.entity(Tally::class.java, id)
+
+    private fun rows(n: Int) = jdbc.queryForObject("select count(*) from tally where n = $n", Int::class.java)
+
+    @Test
+    fun examplesOfGuideWork(): Unit = runBlocking {
+        val kitchen = hub.entity(Thermostat::class.java, "kitchen")
+        assertThat(warmUp(hub)).isEqualTo(22)
+        kitchen.follow("sunny")
+        warmUpLater(hub)
+        await().until { runBlocking { kitchen.raise(0) } == 7 }
+    }
+
+    @Test
+    fun callsKeepTheirOrderAndDoNotBlockTheCaller(): Unit = runBlocking {
+        val tally = tally("order")
+        val first = async(start = CoroutineStart.UNDISPATCHED) { tally.addAfterGate(1) }
+        val second = async(start = CoroutineStart.UNDISPATCHED) { tally.add(2, false) }
+        gate.complete(Unit)
+        assertThat(listOf(first.await(), second.await())).containsExactly(1, 3)
+    }
+
+    @Test
+    fun stateAndSqlCommitTogetherAfterSuspension(): Unit = runBlocking {
+        val tally = tally("commit")
+        tally.add(10, false)
+        assertThatThrownBy { runBlocking { tally.add(11, true) } }.isInstanceOf(IOException::class.java)
+        assertThat(listOf(tally.value(), rows(10), rows(11))).containsExactly(10, 1, 0)
+    }
+
+    @Test
+    fun declaredExceptionAndStoredReplyArrive(): Unit = runBlocking {
+        val declaring = hub.entity(Tally::class.java, "keys", CallOptions.defaults().withDeclaredExceptions())
+        assertThatThrownBy { runBlocking { declaring.add(20, true) } }.isInstanceOf(IOException::class.java)
+        val keyed = hub.entity(Tally::class.java, "keys", CallOptions.idempotent("k"))
+        assertThat(listOf(keyed.add(21, false), keyed.add(21, false), rows(21))).containsExactly(21, 21, 1)
+    }
+
+    @Test
+    fun valueClassesFlowsAndDefaultMethodsArrive(): Unit = runBlocking {
+        val mails = Mails(listOf(Mail("a")))
+        val tally = tally("values")
+        assertThat(tally.echo(mails, true) == mails && tally.echo(mails, false) == mails).isTrue()
+        assertThat(tally.all().toList()).containsExactly(1, 2)
+        assertThat(tally.plusOne()).isEqualTo(1)
+    }
+
+    @Test
+    fun stateAndMessagesFailOnAnotherDispatcher() {
+        for (send in listOf(true, false)) {
+            assertThatThrownBy { runBlocking { tally("dispatcher").elsewhere(send) } }
+                .hasMessageContaining("another dispatcher")
+        }
+        assertThat(tally("receiver").value()).isZero()
+    }
+
+    @Test
+    fun listenerRunsInOrderAndRollsBack() {
+        val tally = tally("listener")
+        tally.value()
+        context().publishEvent(Added(tally = 100, fail = true))
+        context().publishEvent(Added(tally = 5, fail = false))
+        await().until { tally.value() != 0 }
+        assertThat(tally.value()).isEqualTo(5)
+    }
+
+    @Test
+    fun listenerNeedsNoParameter() {
+        val tally = tally("reset")
+        runBlocking { tally.add(30, false) }
+        context().publishEvent(Reset())
+        await().until { tally.value() == 0 }
+    }
+
+    @Test
+    fun scheduledMethodRollsBack() {
+        val ticker = hub.entity(Ticker::class.java, "a")
+        await().until { ticker.ticks().size >= 2 }
+        assertThat(ticker.ticks()).startsWith(2, 4)
+    }
+
+    @Test
+    fun hubScheduledMethodKeepsItsTransaction() {
+        await().until { nightlyRuns.isNotEmpty() }
+        assertThat(nightlyRuns).containsOnly(true)
+    }
+
+    class Added(val tally: Int, val fail: Boolean)
+
+    class Reset
+
+    interface Tally {
+
+        @Throws(IOException::class)
+        suspend fun add(n: Int, fail: Boolean): Int
+
+        suspend fun addAfterGate(n: Int): Int
+
+        suspend fun elsewhere(send: Boolean)
+
+        suspend fun echo(mails: Mails, suspending: Boolean): Mails
+
+        suspend fun plusOne() = value() + 1
+
+        fun all(): Flow<Int>
+
+        fun value(): Int
+
+    }
+
+    @HubEntity("tally")
+    open class TallyEntity(
+        private val state: State<Int>,
+        private val jdbc: JdbcTemplate,
+        private val hub: ProcessHubOperations,
+    ) : Tally {
+
+        @Transactional
+        override suspend fun add(n: Int, fail: Boolean): Int {
+            delay(1)
+            jdbc.update("insert into tally values (?)", withContext(Dispatchers.IO) { n })
+            state.set(state.orElse(0) + n)
+            return if (fail) throw IOException("failed") else state.get()
+        }
+
+        override suspend fun addAfterGate(n: Int): Int {
+            gate.await()
+            return state.update(0) { it + n }
+        }
+
+        @Transactional
+        override suspend fun elsewhere(send: Boolean) {
+            state.orElse(0)
+            withContext(Dispatchers.IO) {
+                if (send) {
+                    hub.send(HubMessage.toEntity(Tally::class.java, "receiver") { runBlocking { it.add(1, false) } })
+                } else {
+                    state.set(1)
+                }
+            }
+            error("not rejected")
+        }
+
+        override suspend fun echo(mails: Mails, suspending: Boolean) = mails.also { if (suspending) delay(1) }
+
+        override fun all() = flowOf(1, 2)
+
+        override fun value(): Int = state.orElse(0)
+
+        @EventListener
+        open suspend fun on(event: Added) {
+            delay(if (event.fail) 1 else 20)
+            state.set(state.orElse(0) + event.tally)
+            check(!event.fail)
+        }
+
+        @EventListener(Reset::class)
+        open suspend fun reset() = state.clear()
+
+    }
+
+    interface Ticker {
+
+        fun ticks(): List<Int>
+
+    }
+
+    @HubEntity("ticker")
+    class TickerEntity(private val state: State<List<Int>>) : Ticker {
+
+        private var runs = 0
+
+        @Scheduled(fixedRate = 100)
+        suspend fun tick() {
+            if (runs < 4) {
+                delay(1)
+                state.set(ticks() + ++runs)
+                check(runs % 2 == 0)
+            }
+        }
+
+        override fun ticks(): List<Int> = state.orElse(listOf())
+
+    }
+
+    open class Nightly {
+
+        @Transactional
+        @HubScheduled(name = "nightly", fixedDelay = "1s")
+        open suspend fun run() {
+            delay(1)
+            nightlyRuns += TransactionSynchronizationManager.isActualTransactionActive()
+        }
+
+    }
+
+    @EnableScheduling
+    @EnableTransactionManagement(proxyTargetClass = true)
+    @Import(ThermostatEntity::class, TallyEntity::class, TickerEntity::class, Nightly::class)
+    open class Beans {
+
+        @Bean
+        open fun transactions(database: DataSource) = JdbcTransactionManager(database)
+
+        @Bean
+        open fun jdbc(database: DataSource) = JdbcTemplate(database).apply { execute("create table tally (n int)") }
+
+    }
+
+    companion object {
+
+        val gate = CompletableDeferred<Unit>()
+
+        val nightlyRuns = CopyOnWriteArrayList<Boolean>()
+
+    }
+
+}
