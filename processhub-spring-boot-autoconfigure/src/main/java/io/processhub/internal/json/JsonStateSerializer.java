@@ -6,15 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.processhub.StateSerializer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.Assert;
 import org.springframework.util.function.ThrowingFunction;
 
@@ -84,7 +87,9 @@ public final class JsonStateSerializer implements StateSerializer {
             return next;
         }
         try {
-            return merge(tree(stored), reading, next, type);
+            byte[] bytes = merge(tree(stored), reading, next, type);
+            requireReadable(bytes, reading, next, type);
+            return bytes;
         }
         catch (IllegalStateException ex) {
             if (reading.unknown().isEmpty()) {
@@ -103,12 +108,46 @@ public final class JsonStateSerializer implements StateSerializer {
             names.addAll(own);
         });
         JsonNode merged = tree(next);
-        new UnknownFields(stored, tree(serialize(reading.state(), type)), names).copyTo(merged);
-        byte[] bytes = this.json.bytes(merged, JsonNode.class);
+        new UnknownFields(stored, tree(serialize(reading.state(), type)), names, typeProperties(reading))
+            .copyTo(merged);
+        return this.json.bytes(merged, JsonNode.class);
+    }
+
+    /** Return the properties that name the subtypes that have unknown fields. */
+    private static Set<String> typeProperties(Reading reading) {
+        return reading.unknown()
+            .keySet()
+            .stream()
+            .map((owner) -> AnnotationUtils.findAnnotation(owner, JsonTypeInfo.class))
+            .filter(Objects::nonNull)
+            .map((info) -> info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property())
+            .filter(Objects::nonNull)
+            .collect(Collectors.toSet());
+    }
+
+    /** Verify that the next read accepts a merged state, and finds the same fields. */
+    private void requireReadable(byte[] bytes, Reading before, byte[] next, Type type) throws IOException {
+        Reading after = read(bytes, type, true);
+        byte[] known = serialize(after.state(), type);
         // A name that is unknown to one class may be an alias in another.
-        Assert.state(UnknownFields.agree(tree(next), tree(serialize(deserialize(bytes, type), type))),
-                "they would change a field that this release has");
-        return bytes;
+        Assert.state(UnknownFields.agree(tree(next), tree(known)), "they would change a field that this release has");
+        after.unknown()
+            .forEach((owner, names) -> Assert.state(before.unknown().getOrDefault(owner, Set.of()).containsAll(names),
+                    "they would move to another class"));
+        try {
+            if (!after.unknown().isEmpty()) {
+                merge(tree(bytes), after, known, type);
+            }
+        }
+        catch (IllegalStateException ex) {
+            throw new IllegalStateException(
+                    "the new value omits a field or changes its form, so the next read would reject the state", ex);
+        }
+    }
+
+    /** Return whether one form of a state has all values of another. */
+    public boolean includes(byte[] whole, byte[] part) {
+        return UnknownFields.includes(tree(whole), tree(part));
     }
 
     private JsonNode tree(byte[] bytes) {

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -21,6 +23,8 @@ import tools.jackson.databind.node.ObjectNode;
  * is identified by its content, as is an object that has moved.
  */
 final class UnknownFields {
+
+    private static final String AMBIGUOUS = "they could belong to any of several equal objects";
 
     private final Set<String> names;
 
@@ -39,15 +43,28 @@ final class UnknownFields {
     /** Applied last, because the objects are compared until then. */
     private final List<Runnable> copies = new ArrayList<>();
 
+    /** The objects of the known form that have changed or left their places. */
+    private final Map<JsonNode, List<JsonNode>> departed = new LinkedHashMap<>();
+
+    /** The objects of the next state that have changed or are new at their places. */
+    private final Map<JsonNode, List<JsonNode>> arrived = new LinkedHashMap<>();
+
+    /** All objects of the known form, by content. */
+    private final Map<JsonNode, List<JsonNode>> byContent = new LinkedHashMap<>();
+
+    private final Set<String> typeProperties;
+
     private final JsonNode known;
 
     /**
      * Find the unknown fields.
      * @param known the stored state as this release would write it
      * @param names the names that the deserializer has skipped
+     * @param typeProperties the names that the application has given to type identifiers
      * @throws IllegalStateException if a value cannot be kept
      */
-    UnknownFields(JsonNode stored, JsonNode known, Set<String> names) {
+    UnknownFields(JsonNode stored, JsonNode known, Set<String> names, Set<String> typeProperties) {
+        this.typeProperties = typeProperties;
         this.names = names;
         this.known = known;
         collect(stored, known);
@@ -122,6 +139,9 @@ final class UnknownFields {
      * @throws IllegalStateException if the object that should have a value is ambiguous
      */
     void copyTo(JsonNode next) {
+        addChanged(this.known, next, this.departed);
+        addChanged(next, this.known, this.arrived);
+        addChanged(this.known, MissingNode.getInstance(), this.byContent);
         match(this.known, next);
         List<JsonNode> candidates = new ArrayList<>();
         this.added.forEach((part) -> addObjects(part, candidates));
@@ -133,12 +153,49 @@ final class UnknownFields {
             if (candidates.stream().anyMatch((other) -> !this.matched.contains(other) && isAlike(object, other))) {
                 throw new IllegalStateException("an element that has them was changed or replaced");
             }
+            // The object may have replaced an equal one, which then seems unchanged.
+            List<JsonNode> equal = this.byContent.getOrDefault(object, List.of());
+            if (equal.size() > this.departed.getOrDefault(object, List.of()).size()
+                    && equal.stream().map(this::allFieldsOf).distinct().count() > 1) {
+                throw new IllegalStateException(AMBIGUOUS);
+            }
         }
         this.copies.forEach(Runnable::run);
     }
 
+    /** Add the objects of a part that the other part does not have at the same place. */
+    private static void addChanged(JsonNode part, JsonNode other, Map<JsonNode, List<JsonNode>> changed) {
+        if (part.isObject() && !part.equals(other)) {
+            changed.computeIfAbsent(part, (_) -> new ArrayList<>()).add(part);
+            part.forEachEntry((name, value) -> addChanged(value, other.path(name), changed));
+        }
+        else if (part.isArray()) {
+            List<JsonNode> others = new ArrayList<>(other.isArray() ? other.values() : List.of());
+            for (JsonNode element : part) {
+                if (!others.remove(element)) {
+                    addChanged(element, MissingNode.getInstance(), changed);
+                }
+            }
+        }
+    }
+
+    /** Return whether an object may have moved away, or another one to its place. */
+    private boolean isDisplaced(JsonNode before, JsonNode after) {
+        return !before.equals(after) && (!before.isEmpty() && this.arrived.containsKey(before)
+                || this.byContent.getOrDefault(after, List.of())
+                    .stream()
+                    .filter((other) -> !other.isEmpty() || !fieldsOf(other).isEmpty())
+                    .anyMatch((other) -> !allFieldsOf(other).equals(allFieldsOf(before))));
+    }
+
     private void match(JsonNode before, JsonNode after) {
-        if (before.isObject() && after.isObject() && hasSameType(before, after)) {
+        if (before.isObject() && after.isObject() && hasSameType(before, after) && !isDisplaced(before, after)) {
+            // The name may also be an ordinary field of another class, so the values
+            // cannot be deleted as those of a sealed subtype are.
+            if (hasValues(before)
+                    && this.typeProperties.stream().anyMatch((name) -> !before.path(name).equals(after.path(name)))) {
+                throw new IllegalStateException("they would move to another class");
+            }
             this.matched.add(after);
             Map<String, JsonNode> own = fieldsOf(before);
             this.copies.add(() -> own.forEach(((ObjectNode) after)::putIfAbsent));
@@ -181,15 +238,40 @@ final class UnknownFields {
         if (!fieldsOf(part).isEmpty()) {
             for (JsonNode candidate : candidates) {
                 if (!this.matched.contains(candidate) && candidate.equals(part)) {
+                    requireUnambiguous(part);
                     match(part, candidate);
                     return;
                 }
             }
-            if (fieldsOf(part).values().stream().anyMatch(UnknownFields::isSet)) {
+            if (hasValues(part)) {
                 lost.add(part);
             }
         }
         part.forEach((inner) -> relocate(inner, candidates, lost));
+    }
+
+    private void requireUnambiguous(JsonNode moved) {
+        List<JsonNode> sources = this.departed.getOrDefault(moved, List.of());
+        if (sources.stream().anyMatch(this::hasValues)
+                && (this.arrived.getOrDefault(moved, List.of()).size() > sources.size()
+                        || sources.stream().map(this::allFieldsOf).distinct().count() > 1)) {
+            throw new IllegalStateException(AMBIGUOUS);
+        }
+    }
+
+    /** Return whether a value has everything that another has, except for nulls. */
+    static boolean includes(JsonNode whole, JsonNode part) {
+        if (part.isObject()) {
+            return part.propertyStream().allMatch((field) -> includes(whole.path(field.getKey()), field.getValue()));
+        }
+        if (part.isArray()) {
+            return IntStream.range(0, part.size()).allMatch((i) -> includes(whole.path(i), part.path(i)));
+        }
+        return part.isNull() || part.equals(whole);
+    }
+
+    private boolean hasValues(JsonNode object) {
+        return fieldsOf(object).values().stream().anyMatch(UnknownFields::isSet);
     }
 
     private Map<String, JsonNode> fieldsOf(JsonNode object) {

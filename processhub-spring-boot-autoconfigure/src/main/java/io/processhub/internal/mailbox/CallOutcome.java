@@ -54,14 +54,15 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
 
     CallResult threw(Throwable thrown) {
         Committed committed = this.unit.transaction().committed();
+        boolean invalidArguments = this.target != null && Violations.areOfParameters(thrown, this.target.method());
         // A business exception would make the caller believe that the method has not
         // changed the child.
         String declared = (this.target == null
                 || committed.compareTo(Committed.CHANGES) >= 0 && !this.unit.isDetached()) ? null
-                        : DeclaredExceptions.write(thrown, DeclaredExceptions.of(this.target.method()), this.json);
+                        : DeclaredExceptions.write(thrown, DeclaredExceptions.of(this.target.method()),
+                                invalidArguments, this.json);
         // A message from tell has no caller that would receive the violations.
-        boolean reachesCaller = this.expectsDeclared
-                || Violations.areReportedBy(thrown) && !this.method.equals(ChildMethods.RECEIVE);
+        boolean reachesCaller = this.expectsDeclared || invalidArguments && !this.method.equals(ChildMethods.RECEIVE);
         if (declared == null || !reachesCaller) {
             CallFailures.log(this.unit.child().child(), this.method, thrown);
             this.unit.child().recordError(this.method, thrown);

@@ -176,7 +176,10 @@ public final class StateCodec {
      */
     public Object readKeeping(ChildKey key, byte[] bytes, Type type, Runnable onUnknown) {
         return read(key, bytes, type, true, (json, reading) -> {
-            keep(json, bytes, reading, json.serialize(reading.state(), type), type);
+            // Nulls alone are never a reason to reject a state.
+            if (!reading.unknown().isEmpty()) {
+                keep(json, bytes, reading, json.serialize(reading.state(), type), type);
+            }
             onUnknown.run();
             reading.unknown().forEach((owner, names) -> {
                 if (this.warned.add(owner)) {
@@ -204,6 +207,22 @@ public final class StateCodec {
             throw new ChildStateException(key, "the change was not saved: " + FailureText.of(ex), ex);
         }
         return requireSize(key, bytes);
+    }
+
+    /**
+     * Return a changed state with the fields that it would have if all changes were one
+     * write. An object may have been removed by one change, and added by a later one.
+     * @param origin the state before the first change
+     * @param stepwise the result of keeping the fields change by change
+     * @throws ChildStateException if the two ways assign a value differently
+     */
+    public byte[] restoreUnknownFields(ChildKey key, byte[] origin, byte[] stepwise, byte[] next, Type type) {
+        byte[] bytes = keepUnknownFields(key, origin, next, type);
+        if (this.serializer instanceof JsonStateSerializer json && !json.includes(bytes, stepwise)) {
+            throw new ChildStateException(key, "the change was not saved: The state has fields that this release does"
+                    + " not have, and an object that has them was both moved and changed. " + REMEDY, null);
+        }
+        return bytes;
     }
 
     private static byte[] keep(JsonStateSerializer json, byte[] stored, Reading reading, byte[] next, Type type)

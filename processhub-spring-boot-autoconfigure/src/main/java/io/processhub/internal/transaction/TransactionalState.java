@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 import io.processhub.ChildStateException;
@@ -70,11 +69,21 @@ public final class TransactionalState extends StateBinding implements State<Obje
         return child().checkpoints().bytes().readKeeping(key(), bytes, this.type, () -> this.hasUnknownFields = true);
     }
 
-    /** Return what to store in place of the current bytes, given the encoded value. */
-    byte[] keepUnknownFields(Supplier<byte @Nullable []> current, byte[] next) {
-        byte[] replaced = this.hasUnknownFields ? current.get() : null;
-        return (replaced != null) ? child().checkpoints().bytes().keepUnknownFields(key(), replaced, next, this.type)
-                : next;
+    /**
+     * Return what to store in place of the current bytes, given the encoded value.
+     * @param origin the bytes that an earlier change of the same unit has replaced
+     */
+    byte[] keepUnknownFields(byte @Nullable [] origin, byte @Nullable [] current, byte[] next) {
+        if (current == null) {
+            return next;
+        }
+        byte[] bytes = child().checkpoints().bytes().keepUnknownFields(key(), current, next, this.type);
+        return (origin == null || origin == current) ? bytes
+                : child().checkpoints().bytes().restoreUnknownFields(key(), origin, bytes, next, this.type);
+    }
+
+    boolean hasUnknownFields() {
+        return this.hasUnknownFields;
     }
 
     byte[] encode(Object value) {

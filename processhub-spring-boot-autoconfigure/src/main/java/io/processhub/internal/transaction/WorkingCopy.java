@@ -32,6 +32,9 @@ final class WorkingCopy {
      */
     private byte @Nullable [] source;
 
+    /** The stored bytes before this unit's first change, if they have unknown fields. */
+    private byte @Nullable [] origin;
+
     /** The revision of the stored state on which this unit's changes are based. */
     private long revision = -1;
 
@@ -145,10 +148,16 @@ final class WorkingCopy {
                     "another thread has changed the state since this thread or an incomplete call read it. Use State.update, or read and change it within one transaction.",
                     null);
         }
-        byte[] whole = (bytes != null)
-                ? this.state.keepUnknownFields(() -> this.state.state().<byte @Nullable []>read(this::current), bytes)
+        byte[] replaced = this.state.hasUnknownFields() ? this.state.state().<byte @Nullable []>read(this::current)
                 : null;
+        byte[] whole = (bytes != null) ? this.state.keepUnknownFields(this.origin, replaced, bytes) : null;
         this.state.requireRoom(whole);
+        if (whole == null) {
+            this.origin = null;
+        }
+        else if (this.origin == null && this.transaction.state() == null) {
+            this.origin = replaced;
+        }
         this.transaction.setState(whole);
         basedOn(stored);
         this.source = whole;

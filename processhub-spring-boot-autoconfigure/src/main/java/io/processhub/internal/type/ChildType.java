@@ -2,6 +2,7 @@ package io.processhub.internal.type;
 
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.time.Duration;
@@ -20,8 +21,10 @@ import io.processhub.HubProcess;
 import io.processhub.MessageReceiver;
 import io.processhub.RoleAware;
 import io.processhub.internal.json.DeclaredTypes;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyConfig;
@@ -63,6 +66,8 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
         ConfigurableListableBeanFactory beans, HubProcess annotation, @Nullable Duration idleTimeout,
         @Nullable Type stateType, @Nullable Duration retention, boolean worksUncalled,
         @Nullable Duration startInterval) {
+
+    private static final Logger log = EscapingLogger.of(ChildType.class);
 
     private static final List<Class<?>> CALLBACK_INTERFACES = List.of(ChildLifecycle.class, RoleAware.class,
             ApplicationListener.class, InitializingBean.class, DisposableBean.class, AutoCloseable.class);
@@ -119,7 +124,7 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
             .filter((api) -> ChildMethods.isCallable(api, type))
             .flatMap((api) -> Stream.of(api.getMethods()))
             .filter((method) -> Modifier.isAbstract(method.getModifiers()))
-            .map(KotlinMethods::findProblem);
+            .map((method) -> findFatalProblem(name, method));
         String problem = problems.filter(Objects::nonNull)
             .findFirst()
             .orElse((state != null) ? KotlinMethods.findProblem(state) : null);
@@ -127,6 +132,16 @@ public record ChildType(String name, String beanName, Class<?> type, ResolvableT
             throw new HubStartException("Child type '" + name + "': " + problem,
                     "Change the declaration in Kotlin as described.");
         }
+    }
+
+    /** Only warn of a suspend function, which may never be called through the hub. */
+    private static @Nullable String findFatalProblem(String name, Method method) {
+        String problem = KotlinMethods.findProblem(method);
+        if (problem != null && KotlinDetector.isSuspendingFunction(method)) {
+            log.warn("Child type '{}' has a function that cannot be called through the hub: {}", name, problem);
+            return null;
+        }
+        return problem;
     }
 
     private static @Nullable Duration startInterval(HubProcess annotation, Class<?> type,

@@ -38,6 +38,9 @@ public final class DeclaredExceptions {
     /** The part that holds the {@link Violations}, which earlier versions ignore. */
     private static final String VIOLATIONS = "violations()";
 
+    /** Replaces {@link #VIOLATIONS} if they do not concern the call's arguments. */
+    private static final String DECLARED_VIOLATIONS = "declaredViolations()";
+
     private static final Logger log = EscapingLogger.of(DeclaredExceptions.class);
 
     /**
@@ -71,18 +74,20 @@ public final class DeclaredExceptions {
 
     /**
      * Return an exception as JSON, or null if it is not declared or cannot be copied.
-     * Constraint violations need no declaration.
+     * @param invalidArguments whether it reports violated constraints of the called
+     * method's parameters, which need no declaration
      */
-    public static @Nullable String write(Throwable thrown, List<Class<?>> declared, ValueJson json) {
+    public static @Nullable String write(Throwable thrown, List<Class<?>> declared, boolean invalidArguments,
+            ValueJson json) {
         boolean isDeclared = declared.stream().anyMatch((type) -> type.isInstance(thrown));
-        if (!isDeclared && !Violations.areReportedBy(thrown)) {
+        if (!isDeclared && !invalidArguments) {
             return null;
         }
         try {
             List<@Nullable String> parts = new ArrayList<>();
             parts.add(thrown.getMessage());
             if (Violations.areReportedBy(thrown)) {
-                parts.add(VIOLATIONS);
+                parts.add(invalidArguments ? VIOLATIONS : DECLARED_VIOLATIONS);
                 parts.add(Violations.write(thrown));
             }
             for (Field field : isDeclared ? fields(thrown.getClass()) : List.<Field>of()) {
@@ -110,7 +115,8 @@ public final class DeclaredExceptions {
             Class<?> type = ExceptionClasses.find(className, declared);
             String[] parts = (String[]) Objects.requireNonNull(ValueJson.PLAIN.read(written, String[].class));
             Throwable copy = (type != null) ? create(type, parts, json) : null;
-            if (Violations.IS_PRESENT && parts.length > 2 && VIOLATIONS.equals(parts[1])) {
+            if (Violations.IS_PRESENT && parts.length > 2
+                    && (VIOLATIONS.equals(parts[1]) || copy != null && DECLARED_VIOLATIONS.equals(parts[1]))) {
                 return Violations.read(parts[0], parts[2], copy);
             }
             if (copy != null) {

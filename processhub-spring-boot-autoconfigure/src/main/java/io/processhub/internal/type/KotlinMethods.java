@@ -86,13 +86,15 @@ public final class KotlinMethods {
     /**
      * Return whether a method accepts the arguments of an earlier signature. A parameter
      * may have become nullable or a value class, and those that were appended must have
-     * default values.
+     * default values. A name that has a hash must be unchanged, because only the hash
+     * distinguishes value classes that have the same content.
      * @param parameters the simple names of the earlier parameter types
      */
     static boolean succeeds(Method method, String name, List<String> parameters) {
         int count = parameterCount(method);
         return KotlinDetector.isKotlinType(method.getDeclaringClass())
-                && declaredName(method.getName()).equals(declaredName(name)) && parameters.size() <= count
+                && (method.getName().equals(name) || declaredName(method.getName()).equals(name))
+                && parameters.size() <= count
                 && IntStream.range(0, parameters.size())
                     .allMatch((i) -> accepts(method.getParameterTypes()[i], parameters.get(i)))
                 && (parameters.size() == count || count <= Integer.SIZE && KotlinDetector.isKotlinReflectPresent()

@@ -1,6 +1,7 @@
 package io.processhub.internal.type;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -8,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 import io.processhub.internal.json.ValueJson;
 import jakarta.validation.ConstraintViolation;
@@ -40,6 +42,11 @@ public final class Violations {
     /** Return whether an exception reports violated constraints. */
     public static boolean areReportedBy(Throwable thrown) {
         return IS_PRESENT && Copies.areReportedBy(thrown);
+    }
+
+    /** Return whether an exception reports only invalid arguments of the given method. */
+    public static boolean areOfParameters(Throwable thrown, Method method) {
+        return IS_PRESENT && Copies.areOfParameters(thrown, method);
     }
 
     /** Return whether a field holds the violations, which {@link #write} copies. */
@@ -78,6 +85,33 @@ public final class Violations {
 
         static boolean areReportedBy(Throwable thrown) {
             return thrown instanceof ConstraintViolationException || thrown instanceof MethodValidationException;
+        }
+
+        static boolean areOfParameters(Throwable thrown, Method method) {
+            if (thrown instanceof MethodValidationException adapted) {
+                return !adapted.isForReturnValue() && isCall(method, adapted.getTarget(), adapted.getMethod().getName(),
+                        List.of(adapted.getMethod().getParameterTypes()));
+            }
+            return thrown instanceof ConstraintViolationException plain && plain.getConstraintViolations() != null
+                    && !plain.getConstraintViolations().isEmpty()
+                    && plain.getConstraintViolations().stream().allMatch((one) -> isOfParameter(one, method));
+        }
+
+        private static boolean isOfParameter(ConstraintViolation<?> violation, Method method) {
+            // A violation that was copied from another child has no arguments.
+            if (violation.getExecutableParameters() == null) {
+                return false;
+            }
+            Path.Node first = violation.getPropertyPath().iterator().next();
+            return first.getKind() == ElementKind.METHOD && isCall(method, violation.getRootBean(), first.getName(),
+                    first.as(Path.MethodNode.class).getParameterTypes());
+        }
+
+        /** An implementation can narrow the parameter types of a generic interface. */
+        private static boolean isCall(Method method, @Nullable Object bean, String name, List<Class<?>> types) {
+            return method.getDeclaringClass().isInstance(bean) && method.getName().equals(name)
+                    && types.size() == method.getParameterCount() && IntStream.range(0, types.size())
+                        .allMatch((i) -> method.getParameterTypes()[i].isAssignableFrom(types.get(i)));
         }
 
         static String write(Throwable thrown) {

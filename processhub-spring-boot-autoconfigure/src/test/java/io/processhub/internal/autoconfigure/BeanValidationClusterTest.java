@@ -2,8 +2,10 @@ package io.processhub.internal.autoconfigure;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import io.processhub.CallOptions;
+import io.processhub.ChildCallException;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.PlainApplication;
@@ -13,8 +15,11 @@ import io.processhub.support.TestApplications;
 import jakarta.validation.ConstraintViolationException;
 import jakarta.validation.Valid;
 import jakarta.validation.Validation;
+import jakarta.validation.Validator;
 import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.Size;
+import org.aopalliance.aop.Advice;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,6 +29,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.validation.annotation.Validated;
 import org.springframework.validation.beanvalidation.MethodValidationInterceptor;
@@ -81,13 +87,21 @@ class BeanValidationClusterTest {
     @Test
     void adaptedViolationsArriveInTheSameWay() {
         Profile profile = hub.entity(Profile.class, "adapted");
-        assertViolates(() -> profile.delegate(0, 1), "later.count");
-        assertViolates(() -> profile.delegate(1, 0), "order.lines[0].pieces");
+        assertViolates(() -> profile.adapted(0, List.of()), "adapted.count");
+        assertViolates(() -> profile.adapted(1, List.of(new Line(0))), "adapted.lines[0].pieces");
+    }
+
+    @Test
+    void violationsWithinMethodAreFailures() {
+        Profile profile = hub.entity(Profile.class, "nested");
+        assertThat(catchThrowable(() -> profile.delegate(0, 1))).isInstanceOf(ChildCallException.class);
+        assertThat(catchThrowable(() -> profile.delegate(1, 0))).isInstanceOf(ChildCallException.class);
     }
 
     @Test
     void invalidReturnValueIsServerError() {
-        Throwable thrown = assertViolates(hub.entity(Profile.class, "reply")::count, "count.<return value>");
+        Throwable thrown = catchThrowable(hub.entity(Profile.class, "reply")::count);
+        assertThat(thrown).isInstanceOf(ChildCallException.class);
         assertThat(problemFor(thrown).getStatus()).isEqualTo(500);
     }
 
@@ -115,7 +129,8 @@ class BeanValidationClusterTest {
         for (Object advice : applications.context(hub).getBeansWithAnnotation(RestControllerAdvice.class).values()) {
             var handler = new ExceptionHandlerMethodResolver(advice.getClass()).resolveMethodByThrowable(thrown);
             if (handler != null) {
-                return ReflectionTestUtils.invokeMethod(advice, handler.getName(), thrown);
+                Object response = ReflectionTestUtils.invokeMethod(advice, handler.getName(), thrown);
+                return (ProblemDetail) ((response instanceof ResponseEntity<?> entity) ? entity.getBody() : response);
             }
         }
         throw new AssertionError("No handler", thrown);
@@ -135,6 +150,8 @@ class BeanValidationClusterTest {
         int count();
 
         void delegate(int count, int pieces);
+
+        void adapted(@Min(1) int count, List<@Valid Line> lines);
 
     }
 
@@ -177,12 +194,20 @@ class BeanValidationClusterTest {
 
         @Override
         public void delegate(int count, int pieces) {
-            ProxyFactory factory = new ProxyFactory(this);
+            adapting(this).later(count).join();
+            throw new ConstraintViolationException(
+                    Validation.buildDefaultValidatorFactory().getValidator().validate(new Line(pieces)));
+        }
+
+        @Override
+        public void adapted(int count, List<Line> lines) {
+        }
+
+        static Profile adapting(Object target) {
+            ProxyFactory factory = new ProxyFactory(target);
             factory.addAdvice(new MethodValidationInterceptor(
                     () -> Validation.buildDefaultValidatorFactory().getValidator(), true));
-            Profile adapting = (Profile) factory.getProxy();
-            adapting.later(count).join();
-            adapting.order(List.of(new Line(pieces)));
+            return (Profile) factory.getProxy();
         }
 
     }
@@ -193,7 +218,17 @@ class BeanValidationClusterTest {
 
         @Bean
         static MethodValidationPostProcessor validation() {
-            return new MethodValidationPostProcessor();
+            return new MethodValidationPostProcessor() {
+
+                @Override
+                protected Advice createMethodValidationAdvice(Supplier<Validator> validator) {
+                    MethodInterceptor plain = new MethodValidationInterceptor(validator, false);
+                    MethodInterceptor adapting = new MethodValidationInterceptor(validator, true);
+                    return (MethodInterceptor) (
+                            call) -> (call.getMethod().getName().equals("adapted") ? adapting : plain).invoke(call);
+                }
+
+            };
         }
 
     }

@@ -4,19 +4,28 @@ import java.util.List;
 import java.util.Map;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.processhub.ChildKey;
 import io.processhub.HubEntity;
 import io.processhub.State;
+import io.processhub.internal.state.StateCodec;
 import io.processhub.test.ChildTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests how an older release writes a state that has the fields of a newer one. */
 class UnknownFieldsTest {
+
+    private static final ChildKey KEY = ChildKey.of("a");
 
     /** Each row has the stored value, what the older release sets, and the result. */
     @ParameterizedTest
@@ -33,6 +42,10 @@ class UnknownFieldsTest {
             {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2},{v:3},{v:1}]} | {list:[{v:2,x:2},{v:3},{v:1,x:1}]}
             {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2}]}            | {list:[{v:2,x:2}]}
             {list:[{v:1,x:1},{v:1,x:2}]}       | {list:[{v:1},{v:1}]}      | {list:[{v:1,x:1},{v:1,x:2}]}
+            {one:{v:1,x:1},list:[{v:2,x:2}]}   | {one:{v:2},list:[]}       | {one:{v:2,x:2},list:[]}
+            {one:{v:1,x:1}}                    | {one:{v:2},map:{a:{v:1}}} | {one:{v:2},map:{a:{v:1,x:1}}}
+            {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{a:{v:2},b:{v:1}}}   | {map:{a:{v:2,x:2},b:{v:1,x:1}}}
+            {map:{a:{v:1,x:1},b:{v:2,x:1}}}    | {map:{a:{v:2},b:{v:2}}}   | {map:{a:{v:2,x:1},b:{v:2,x:1}}}
             {list:[{v:1,x:null}]}              | {list:[{v:2}]}            | {list:[{v:2}]}
             {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Circle,v:2}} | {shape:{@type:Circle,v:2,x:1}}
             {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Square,v:1}} | {shape:{@type:Square,v:1}}
@@ -51,6 +64,10 @@ class UnknownFieldsTest {
     @CsvSource(delimiter = '|', textBlock = """
             {list:[{v:1,x:1}]}           | {list:[{v:2}]} | was changed or replaced
             {list:[{v:1,x:1},{v:1,x:2}]} | {list:[{v:1}]} | differ only in them
+            {map:{a:{v:1,x:1},b:{v:2,x:2}}} | {map:{a:{v:2},b:{v:2}}} | was changed or replaced
+            {map:{a:{v:1,x:1},b:{v:1,x:2}}} | {one:{v:1}}             | several equal objects
+            {one:{v:1,x:1}}              | {list:[{v:1},{v:1}]} | several equal objects
+            {one:{v:1,x:1},list:[{v:1,x:2}]} | {one:{v:1},list:[]} | several equal objects
             {one:{x:1}}                  | {n:1}          | may have been renamed
             {list:[{v:1,x:1},{x:2}]}     | {n:1}          | may have been renamed
             """)
@@ -76,6 +93,49 @@ class UnknownFieldsTest {
             kit.client(Editor.class).set(value("{n:1}"));
             assertThat(kit.savedJson().orElseThrow()).doesNotContain("\"x\"");
         }
+    }
+
+    @Test
+    void elementKeepsUnknownFieldsIfMovedInTwoUpdates() {
+        try (ChildTestKit kit = start(json("{list:[{v:1,x:1}]}"))) {
+            kit.client(Editor.class).setBoth(value("{list:[]}"), value("{list:[],map:{a:{v:1}}}"));
+            assertThat(ValueJson.PLAIN.tree(kit.savedJson().orElseThrow()))
+                .isEqualTo(ValueJson.PLAIN.tree(json("{list:[],map:{a:{v:1,x:1}}}")));
+        }
+    }
+
+    @Test
+    void writeThatWouldMakeStateUnreadableIsRejected() {
+        assertThatThrownBy(() -> write("{'n':1,'note':'a','x':1}", new Sparse(1, null))).hasMessageContainingAll("[x]",
+                "omits a field");
+    }
+
+    @Test
+    void unknownFieldsDoNotMoveToAnotherSubtype() {
+        String cat = "{'kind':'cat','v':1,'x':1}";
+        assertThat(write("{'pets':{'a':" + cat + "}}", new Home(Map.of("a", new Cat(2))))).contains("\"x\":1");
+        assertThatThrownBy(() -> write("{'pets':{'a':" + cat + ",'b':{'kind':'dog','v':5,'x':2}}}",
+                new Home(Map.of("a", new Dog(1), "b", new Dog(5)))))
+            .hasMessageContaining("another class");
+        assertThatThrownBy(() -> write("{'pet':" + cat + "}", new Basket(new Square(1))))
+            .hasMessageContaining("another class");
+    }
+
+    @Test
+    void readingUnknownNullsSerializesNothing() {
+        Counted state = (Counted) codec().readKeeping(KEY, "{\"n\":1,\"x\":null}".getBytes(UTF_8), Counted.class,
+                () -> {
+                });
+        assertThat(state.reads).isZero();
+    }
+
+    private static String write(String stored, Object next) {
+        return new String(codec().keepUnknownFields(KEY, stored.replace('\'', '"').getBytes(UTF_8),
+                new JsonStateSerializer().serialize(next, next.getClass()), next.getClass()), UTF_8);
+    }
+
+    private static StateCodec codec() {
+        return new StateCodec(new JsonStateSerializer(), 1000);
     }
 
     private static ChildTestKit start(String stored) {
@@ -112,7 +172,52 @@ class UnknownFieldsTest {
     record Square(int v) implements Shape {
     }
 
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Sparse(int n, @Nullable String note) {
+    }
+
+    record Home(Map<String, Pet> pets) {
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+    @JsonSubTypes({ @JsonSubTypes.Type(value = Cat.class, name = "cat"),
+            @JsonSubTypes.Type(value = Dog.class, name = "dog") })
+    interface Pet {
+
+    }
+
+    record Cat(int v) implements Pet {
+    }
+
+    record Dog(int v) implements Pet {
+    }
+
+    record Basket(@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind") @JsonSubTypes( {
+            @JsonSubTypes.Type(value = Circle.class, name = "cat"),
+            @JsonSubTypes.Type(value = Square.class, name = "dog") }) Shape pet){
+    }
+
+    static class Counted {
+
+        private int n;
+
+        transient int reads;
+
+        @JsonProperty
+        public int getN() {
+            this.reads++;
+            return this.n;
+        }
+
+        public void setN(int n) {
+            this.n = n;
+        }
+
+    }
+
     interface Editor {
+
+        void setBoth(Value first, Value second);
 
         void set(Value value);
 
@@ -128,6 +233,12 @@ class UnknownFieldsTest {
         @Override
         public void set(Value value) {
             this.state.set(value);
+        }
+
+        @Override
+        public void setBoth(Value first, Value second) {
+            this.state.set(first);
+            this.state.set(second);
         }
 
         @Override

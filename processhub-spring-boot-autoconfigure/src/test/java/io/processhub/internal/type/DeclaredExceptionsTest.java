@@ -147,7 +147,8 @@ class DeclaredExceptionsTest {
     }
 
     private static @Nullable Throwable copy(Throwable thrown, String name, Class<?> declared) {
-        String written = Objects.requireNonNull(DeclaredExceptions.write(thrown, List.of(declared), ValueJson.PLAIN));
+        String written = Objects
+            .requireNonNull(DeclaredExceptions.write(thrown, List.of(declared), false, ValueJson.PLAIN));
         assertThat(written).doesNotContain("password");
         return DeclaredExceptions.read(name, written, List.of(declared), ValueJson.PLAIN);
     }

@@ -30,13 +30,22 @@ class KotlinSignaturesTest {
 
     @Test
     void resultIsRejectedAtStartup() {
+        assertThatThrownBy(() -> childType(KotlinSignatures.Safe.class))
+            .hasMessageContainingAll("Lock.unlock uses kotlin.Result", "sealed class");
+    }
+
+    @Test
+    void unsupportedSuspendFunctionDoesNotFailStartup() {
+        assertThat(childType(KotlinSignatures.Feed.class).name()).isEqualTo("safe");
+    }
+
+    private static ChildType childType(Class<?> type) {
         DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-        RootBeanDefinition definition = new RootBeanDefinition(KotlinSignatures.Safe.class);
+        RootBeanDefinition definition = new RootBeanDefinition(type);
         definition.setScope("prototype");
         beans.registerBeanDefinition("safe", definition);
         HubProcess annotation = MergedAnnotation.of(HubProcess.class, Map.of("value", "safe")).synthesize();
-        assertThatThrownBy(() -> ChildType.of(annotation, "safe", KotlinSignatures.Safe.class, beans))
-            .hasMessageContainingAll("Lock.unlock uses kotlin.Result", "sealed class");
+        return ChildType.of(annotation, "safe", type, beans);
     }
 
     @ParameterizedTest
@@ -68,7 +77,6 @@ class KotlinSignaturesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             wrapped(java.lang.String)         | ["a"] | a
-            wrapped-Ab_c-12(java.lang.String) | ["a"] | a
             nullable(long)                    | [1]   | 1
             both(long)                        | [1]   | 1
             extended(long)                    | [1]   | 1 30 none
@@ -82,7 +90,8 @@ class KotlinSignaturesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = { "required(long)", "wrapped(long)", "nullable(long,int)", "extended(java.lang.Long)" })
+    @ValueSource(strings = { "required(long)", "wrapped-Ab_c-12(java.lang.String)", "wrapped(long)",
+            "nullable(long,int)", "extended(java.lang.Long)" })
     void storedMessageWaitsAfterOtherChanges(String signature) {
         assertThat(LATER.findStored("com.example.Earlier#" + signature)).isNull();
     }

@@ -7,6 +7,8 @@ import io.processhub.internal.json.Mails
 import io.processhub.internal.json.Wrapper
 import kotlin.time.Duration
 import kotlin.time.Duration.Companion.seconds
+import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.flowOf
 
 /** Interfaces whose JVM signatures differ from their Kotlin declarations. */
 object KotlinSignatures {
@@ -20,6 +22,18 @@ object KotlinSignatures {
     class Safe : Lock {
 
         override fun unlock(pin: Int) = Result.failure<Unit>(IllegalArgumentException("wrong PIN"))
+
+    }
+
+    interface Streaming {
+
+        suspend fun all(): Flow<Int>
+
+    }
+
+    class Feed : Streaming {
+
+        override suspend fun all() = flowOf(1)
 
     }
 
