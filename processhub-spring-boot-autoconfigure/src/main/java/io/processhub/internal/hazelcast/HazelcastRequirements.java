@@ -33,6 +33,8 @@ public final class HazelcastRequirements {
 
     private static final Version OLDEST_TESTED = Version.of(5, 5);
 
+    private static final Version OLDEST_WITHOUT_ADVISORIES = Version.of(5, 7);
+
     private static final Version NEWEST_TESTED = Version.of(5, 7);
 
     private HazelcastRequirements() {
@@ -130,15 +132,23 @@ public final class HazelcastRequirements {
     }
 
     /**
-     * Return a warning if this version of Hazelcast is outside the tested range, or null.
+     * Return a warning if this version of Hazelcast is vulnerable or untested, or null.
      */
     public static @Nullable String versionWarning(HazelcastInstance hazelcast) {
         return versionWarning(hazelcast.getCluster().getLocalMember().getVersion());
     }
 
     static @Nullable String versionWarning(MemberVersion version) {
-        if (version.asVersion().isBetween(OLDEST_TESTED, NEWEST_TESTED)) {
+        if (version.asVersion().isBetween(OLDEST_WITHOUT_ADVISORIES, NEWEST_TESTED)) {
             return null;
+        }
+        if (version.asVersion().isBetween(OLDEST_TESTED, NEWEST_TESTED)) {
+            return """
+                    Hazelcast %s has the vulnerabilities CVE-2026-107725 and CVE-2026-107726, which 5.7.0 fixes. Override the \
+                    version that Spring Boot manages: <hazelcast.version>5.7.0</hazelcast.version> with Spring Boot's Maven \
+                    parent, or extra["hazelcast.version"] = "5.7.0" in Gradle. Changing the minor version requires a stop of \
+                    all members."""
+                .formatted(version);
         }
         return "Hazelcast %s is %s than the versions that ProcessHub is tested with (%s to %s). Failure detection and takeover"
             .formatted(version, version.asVersion().isLessThan(OLDEST_TESTED) ? "older" : "newer", OLDEST_TESTED,

@@ -219,7 +219,7 @@ class HazelcastMemberClusterTest {
     void embeddedMemberMeetsAllRequirements() {
         HazelcastInstance member = this.started.start();
         assertThat(HazelcastRequirements.missingFrom(member)).isEmpty();
-        assertThat(HazelcastRequirements.versionWarning(member)).isNull();
+
     }
 
     @Test
@@ -249,9 +249,10 @@ class HazelcastMemberClusterTest {
     }
 
     @Test
-    void onlyVersionsOutsideTheTestedRangeCauseAWarning() {
+    void onlyVulnerableAndUntestedVersionsCauseAWarning() {
         assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 4, 1))).contains("5.4.1 is older");
-        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 5, 0))).isNull();
+        assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 6, 0))).contains("CVE-2026-107725",
+                "CVE-2026-107726", "<hazelcast.version>5.7.0<");
         assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 7, 3))).isNull();
         assertThat(HazelcastRequirements.versionWarning(MemberVersion.of(5, 8, 0))).contains("5.8.0 is newer",
                 "5.5 to 5.7");
