@@ -11,6 +11,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.NestedCoroutines;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -45,6 +46,8 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
                     if (this.unit != null) {
                         this.unit.runsIn(background());
                     }
+                    NestedCoroutines.enter(this.callee.bean());
+                    onExit(NestedCoroutines::exit);
                     invoke();
                 }
             }

@@ -16,6 +16,7 @@ import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.Coroutines;
 import io.processhub.internal.type.KotlinMethods;
+import io.processhub.internal.type.NestedCoroutines;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.aop.support.AopUtils;
@@ -143,11 +144,17 @@ record Schedule(String name, String hub, Timetable timetable, HubScheduled annot
         Object bean = beans.getBean(this.beanName);
         Method invocable = AopUtils.selectInvocableMethod(this.method, bean.getClass());
         Object[] args = (KotlinMethods.parameterCount(invocable) == 0) ? new Object[0] : new Object[] { run };
-        if (KotlinDetector.isSuspendingFunction(invocable)) {
-            Coroutines.call(invocable, bean, args);
+        NestedCoroutines.enter(bean);
+        try {
+            if (KotlinDetector.isSuspendingFunction(invocable)) {
+                Coroutines.call(invocable, bean, args);
+            }
+            else {
+                AopUtils.invokeJoinpointUsingReflection(bean, invocable, args);
+            }
         }
-        else {
-            AopUtils.invokeJoinpointUsingReflection(bean, invocable, args);
+        finally {
+            NestedCoroutines.exit();
         }
     }
 

@@ -138,7 +138,7 @@ public final class Coroutines {
     /** Reject a change that a call's coroutine makes on another thread. */
     public static void requireCallThread() {
         Thread call = IS_PRESENT ? CALL_THREAD.get() : null;
-        if (call != null && !call.equals(Thread.currentThread())) {
+        if ((call != null) ? !call.equals(Thread.currentThread()) : NestedCoroutines.isAwaitedByCall()) {
             throw new ProcessHubException(
                     "The state and messages cannot be used on another dispatcher, because the call's transaction belongs to its"
                             + " own thread. Return the result from withContext, and use the state or send the message after it.");

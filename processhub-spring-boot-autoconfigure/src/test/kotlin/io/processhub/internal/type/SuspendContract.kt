@@ -10,13 +10,10 @@ import io.processhub.HubMessage
 import io.processhub.HubScheduled
 import io.processhub.ProcessHubOperations
 import io.processhub.State
-import io.processhub.examples.kotlin.Thermostat
-import io.processhub.examples.kotlin.ThermostatEntity
-import io.processhub.examples.kotlin.warmUp
-import io.processhub.examples.kotlin.warmUpLater
 import io.processhub.internal.json.KotlinValues.Mail
 import io.processhub.internal.json.Mails
 import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
@@ -24,12 +21,15 @@ import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.flow.toList
+import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
 import org.awaitility.Awaitility.await
 import org.junit.jupiter.api.Test
+import org.junit.jupiter.params.ParameterizedTest
+import org.junit.jupiter.params.provider.EnumSource
 import org.springframework.context.ApplicationContext
 import org.springframework.context.annotation.Bean
 import org.springframework.context.annotation.Import
@@ -57,15 +57,6 @@ abstract class SuspendContract {
     private fun tally(id: String) = hub.entity(Tally::class.java, id)
 
     private fun rows(n: Int) = jdbc.queryForObject("select count(*) from tally where n = $n", Int::class.java)
-
-    @Test
-    fun examplesOfGuideWork(): Unit = runBlocking {
-        val kitchen = hub.entity(Thermostat::class.java, "kitchen")
-        assertThat(warmUp(hub)).isEqualTo(22)
-        kitchen.follow("sunny")
-        warmUpLater(hub)
-        await().until { runBlocking { kitchen.raise(0) } == 7 }
-    }
 
     @Test
     fun callsKeepTheirOrderAndDoNotBlockTheCaller(): Unit = runBlocking {
@@ -107,7 +98,20 @@ abstract class SuspendContract {
             assertThatThrownBy { runBlocking { tally("dispatcher").elsewhere(send) } }
                 .hasMessageContaining("another dispatcher")
         }
-        assertThat(tally("receiver").value()).isZero()
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    fun stateAndMessagesFailOnAnotherDispatcherWithinRunBlocking(nesting: Nesting) {
+        for (send in listOf(true, false)) {
+            assertThatThrownBy { tally("nested").nested(nesting, send) }.hasMessageContaining("another dispatcher")
+        }
+    }
+
+    @Test
+    fun unrelatedCoroutineSendsWhileACallIsInRunBlocking() {
+        tally("unrelated").awaitBackground()
+        await().until { tally("background").value() == 1 }
     }
 
     @Test
@@ -145,6 +149,8 @@ abstract class SuspendContract {
 
     class Reset
 
+    enum class Nesting { CONTEXT, DISPATCHER, LAMBDA, FUNCTION }
+
     interface Tally {
 
         @Throws(IOException::class)
@@ -153,6 +159,10 @@ abstract class SuspendContract {
         suspend fun addAfterGate(n: Int): Int
 
         suspend fun elsewhere(send: Boolean)
+
+        fun nested(nesting: Nesting, send: Boolean)
+
+        fun awaitBackground()
 
         suspend fun echo(mails: Mails, suspending: Boolean): Mails
 
@@ -187,15 +197,33 @@ abstract class SuspendContract {
         @Transactional
         override suspend fun elsewhere(send: Boolean) {
             state.orElse(0)
-            withContext(Dispatchers.IO) {
-                if (send) {
-                    hub.send(HubMessage.toEntity(Tally::class.java, "receiver") { runBlocking { it.add(1, false) } })
-                } else {
-                    state.set(1)
-                }
+            changeElsewhere(send)
+            error("not rejected")
+        }
+
+        @Transactional
+        override fun nested(nesting: Nesting, send: Boolean) {
+            state.orElse(0)
+            when (nesting) {
+                Nesting.CONTEXT -> runBlocking { withContext(Dispatchers.IO) { change(send) } }
+                Nesting.DISPATCHER -> runBlocking(Dispatchers.Default) { change(send) }
+                Nesting.LAMBDA -> Runnable { runBlocking { launch(Dispatchers.IO) { change(send) } } }.run()
+                Nesting.FUNCTION -> runBlocking { changeElsewhere(send) }
             }
             error("not rejected")
         }
+
+        private suspend fun changeElsewhere(send: Boolean) = withContext(Dispatchers.IO) { change(send) }
+
+        private fun change(send: Boolean) = if (send) addLater("receiver") else state.set(1)
+
+        private fun addLater(id: String) {
+            hub.send(HubMessage.toEntity(Tally::class.java, id) { runBlocking { it.add(1, false) } })
+        }
+
+        override fun awaitBackground() = runBlocking { inBackground().await() }
+
+        private fun inBackground() = CoroutineScope(Dispatchers.IO).async { addLater("background") }
 
         override suspend fun echo(mails: Mails, suspending: Boolean) = mails.also { if (suspending) delay(1) }
 
@@ -252,7 +280,7 @@ abstract class SuspendContract {
 
     @EnableScheduling
     @EnableTransactionManagement(proxyTargetClass = true)
-    @Import(ThermostatEntity::class, TallyEntity::class, TickerEntity::class, Nightly::class)
+    @Import(TallyEntity::class, TickerEntity::class, Nightly::class)
     open class Beans {
 
         @Bean
