@@ -5,9 +5,6 @@ import java.util.Map;
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.HubProcess;
-import io.processhub.examples.kotlin.Lock;
-import io.processhub.examples.kotlin.LockEntity;
-import io.processhub.examples.kotlin.Unlocking;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.test.ChildTestKit;
 import org.junit.jupiter.api.Test;
@@ -55,14 +52,6 @@ class KotlinSignaturesTest {
         assertThatThrownBy(() -> ChildClient.of(api, ChildKey.of("a"), CallOptions.defaults(), (_, method, _, _) -> {
             throw new AssertionError(method);
         }, ValueJson.PLAIN)).hasMessageMatching(".* uses .*(sealed|data) class.*");
-    }
-
-    @Test
-    void exampleOfGuideWorks() {
-        try (ChildTestKit kit = ChildTestKit.entity(LockEntity.class, "a").start()) {
-            assertThat(kit.client(Lock.class).unlock(1)).isEqualTo(new Unlocking.WrongPin(1));
-            assertThat(kit.client(Lock.class).unlock(1234)).isSameAs(Unlocking.Opened.INSTANCE);
-        }
     }
 
     @Test

@@ -1,23 +1,23 @@
-package io.processhub.examples.kotlin
+package com.example.home
 
 import io.processhub.HubEntity
-import io.processhub.HubMessage
-import io.processhub.ProcessHubOperations
 import io.processhub.State
+import jakarta.validation.constraints.Max
 import kotlinx.coroutines.Dispatchers
-import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import org.springframework.transaction.annotation.Transactional
+import org.springframework.validation.annotation.Validated
 
 data class Settings(val target: Int = 20, val alarmAbove: Int = 30)
 
 interface Thermostat {
-    suspend fun raise(degrees: Int): Int
+    suspend fun raise(@Max(5) degrees: Int): Int
     suspend fun follow(forecast: String)
 }
 
 @HubEntity("thermostat")
-open class ThermostatEntity(private val state: State<Settings>) : Thermostat {
+@Validated
+class ThermostatEntity(private val state: State<Settings>) : Thermostat {
 
     @Transactional
     override suspend fun raise(degrees: Int): Int =
@@ -30,13 +30,4 @@ open class ThermostatEntity(private val state: State<Settings>) : Thermostat {
 
     private fun download(forecast: String) = forecast.length
 
-}
-
-suspend fun warmUp(hub: ProcessHubOperations): Int {
-    val target = hub.entity(Thermostat::class.java, "kitchen").raise(2)
-    return target
-}
-
-fun warmUpLater(hub: ProcessHubOperations) {
-    hub.send(HubMessage.toEntity(Thermostat::class.java, "kitchen") { runBlocking { it.raise(2) } })
 }

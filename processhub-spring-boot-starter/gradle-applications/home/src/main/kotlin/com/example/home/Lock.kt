@@ -1,4 +1,4 @@
-package io.processhub.examples.kotlin
+package com.example.home
 
 import io.processhub.HubEntity
 import io.processhub.State

@@ -1,0 +1,31 @@
+package com.example.home
+
+import io.processhub.HubMessage
+import io.processhub.ProcessHubOperations
+import kotlinx.coroutines.runBlocking
+import org.springframework.boot.autoconfigure.SpringBootApplication
+import org.springframework.boot.runApplication
+import org.springframework.web.bind.annotation.PathVariable
+import org.springframework.web.bind.annotation.PostMapping
+import org.springframework.web.bind.annotation.RestController
+
+@SpringBootApplication
+class HomeApplication
+
+fun main(args: Array<String>) {
+    runApplication<HomeApplication>(*args)
+}
+
+@RestController
+class Rooms(private val hub: ProcessHubOperations) {
+
+    @PostMapping("/rooms/{room}/raise")
+    suspend fun raise(@PathVariable room: String, degrees: Int): Int =
+        hub.entity(Thermostat::class.java, room).raise(degrees)
+
+    @PostMapping("/rooms/{room}/warm-up")
+    fun warmUp(@PathVariable room: String) {
+        hub.send(HubMessage.toEntity(Thermostat::class.java, room) { runBlocking { it.raise(2) } })
+    }
+
+}
