@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -48,7 +49,7 @@ final class Audit {
     record Snapshot(Instant time, Map<String, List<String>> histories, List<String> rows) {
 
         List<String> history(Target target) {
-            return this.histories.getOrDefault("@entity/" + target.type() + "/" + target.id(), List.of());
+            return this.histories.getOrDefault(target.key(), List.of());
         }
 
         int inStates(Work work) {
@@ -94,12 +95,30 @@ final class Audit {
     /** Return what the database contained at the given time or later. */
     synchronized Snapshot read(Instant earliest) {
         if (this.latest.time().isBefore(earliest)) {
-            this.latest = await().pollInSameThread()
-                .pollInterval(Duration.ofMillis(100))
-                .ignoreExceptionsInstanceOf(DataAccessException.class)
-                .until(this::query, (_) -> true);
+            this.latest = retry(this::query);
         }
         return this.latest;
+    }
+
+    /** Store the state of a new entity, as another release would have. */
+    void store(Target target, String json) {
+        retry(() -> this.database.jdbc()
+            .update("insert into " + this.database.tablePrefix() + "ENTITY (hub_id, child_key, epoch, version, content)"
+                    + " values ('default', ?, 1, 1, convert_to(?, 'UTF8')) on conflict do nothing", target.key(),
+                    json));
+    }
+
+    String storedJson(Target target) {
+        return retry(() -> this.database.jdbc()
+            .queryForObject("select convert_from(content, 'UTF8') from " + this.database.tablePrefix()
+                    + "ENTITY where child_key = ?", String.class, target.key()));
+    }
+
+    private static <T> T retry(Callable<T> statement) {
+        return await().pollInSameThread()
+            .pollInterval(Duration.ofMillis(100))
+            .ignoreExceptionsInstanceOf(DataAccessException.class)
+            .until(statement, (_) -> true);
     }
 
     private Snapshot query() {

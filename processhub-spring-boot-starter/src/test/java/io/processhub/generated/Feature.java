@@ -116,6 +116,20 @@ enum Feature {
         assertThat(client.retry((hub, _) -> target.stored(hub).find(target.id()))).isEqualTo("Optional.empty");
     }),
 
+    /** The previous release rejects a state that has the field of a newer one. */
+    UNKNOWN_FIELDS((client, shared) -> {
+        List<Work> works = List.of(client.work(), client.work());
+        Target target = shared.sibling("newer-" + works.getFirst().id());
+        boolean added = !client.plan().has(Event.PREVIOUS_RELEASE);
+        if (added) {
+            client.audit().store(target, "{\"done\":[],\"touches\":0,\"alarm\":null,\"added\":30}");
+        }
+        client.retry((hub, _) -> target.call(hub, works.getFirst().id()).perform(works.getFirst()));
+        client.request((hub, _) -> hub.send(target.message(works.getLast())));
+        client.awaitCommitsInOrder(works, target);
+        assertThat(client.audit().storedJson(target).contains("\"added\":30")).isEqualTo(added);
+    }),
+
     /** Only the rows show a commit here, because the state is deleted at any time. */
     MESSAGES_DURING_DELETIONS((client, shared) -> {
         Target target = shared.sibling("recreated");

@@ -23,6 +23,10 @@ record Target(String id, Access access, Behavior behavior) implements Serializab
         return (this.access == Access.NO_TRANSACTION) ? "plain" : "transactional";
     }
 
+    String key() {
+        return "@entity/" + type() + "/" + this.id;
+    }
+
     /** Return another entity of the same kind. */
     Target sibling(String name) {
         return new Target(this.id + "-" + name, this.access, this.behavior);
