@@ -164,6 +164,8 @@ abstract class SuspendContract {
 
         fun awaitBackground()
 
+        fun set(n: Int)
+
         suspend fun echo(mails: Mails, suspending: Boolean): Mails
 
         suspend fun plusOne() = value() + 1
@@ -218,7 +220,7 @@ abstract class SuspendContract {
         private fun change(send: Boolean) = if (send) addLater("receiver") else state.set(1)
 
         private fun addLater(id: String) {
-            hub.send(HubMessage.toEntity(Tally::class.java, id) { runBlocking { it.add(1, false) } })
+            hub.send(HubMessage.toEntity(Tally::class.java, id) { it.set(1) })
         }
 
         override fun awaitBackground() = runBlocking { inBackground().await() }
@@ -226,6 +228,8 @@ abstract class SuspendContract {
         private fun inBackground() = CoroutineScope(Dispatchers.IO).async { addLater("background") }
 
         override suspend fun echo(mails: Mails, suspending: Boolean) = mails.also { if (suspending) delay(1) }
+
+        override fun set(n: Int) = state.set(n)
 
         override fun all() = flowOf(1, 2)
 
