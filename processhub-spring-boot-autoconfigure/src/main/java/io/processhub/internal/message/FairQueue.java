@@ -42,7 +42,10 @@ final class FairQueue {
      */
     static final int MAX_LANES = 20_000;
 
-    /** Beyond this number of waiting receivers, only a lane that has none gets more. */
+    /**
+     * Beyond this number of waiting receivers, the lanes share only a tenth more, but
+     * each can have one.
+     */
     private static final int MAX_WAITING = 20_000;
 
     /** What a turn costs each priority, from the highest to the lowest. */
@@ -202,7 +205,7 @@ final class FairQueue {
     }
 
     private boolean hasRoom(LaneWindow lane) {
-        return lane.size() == 0 || this.waiting < MAX_WAITING;
+        return this.waiting < MAX_WAITING || lane.size() < Math.max(1, MAX_WAITING / 10 / this.lanes.size());
     }
 
     private void add(LaneWindow lane, ChildKey receiver, long notBefore) {

@@ -281,6 +281,21 @@ class FairQueueTest {
     }
 
     @Test
+    void aFullQueueHasRoomForTheNewReceiversOfAnotherGroup() {
+        World world = new World(new Allowance(1, 0));
+        for (int i = 0; i < 3 * LaneWindow.MAX_RECEIVERS; i++) {
+            String receiver = "r" + i / 2;
+            List.of("a", "b").forEach((group) -> world.send(group, Priority.NORMAL, 1, (_) -> group + receiver));
+            world.millis++;
+        }
+        world.run(2000);
+        world.send("small", Priority.NORMAL, 500, (_) -> "busy");
+        world.run(2000);
+        world.send("small", Priority.NORMAL, 1, (_) -> "single");
+        assertThat(world.run(1000)).map(World.Row::receiver).contains(ChildKey.of("single"));
+    }
+
+    @Test
     void theRowsThatAreReadFollowTheStarts() {
         World world = new World(new Allowance(0, 5));
         IntStream.range(0, 10_000).forEach((i) -> world.send("tenant" + i, 10));
