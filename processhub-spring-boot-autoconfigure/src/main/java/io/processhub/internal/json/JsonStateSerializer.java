@@ -2,7 +2,6 @@ package io.processhub.internal.json;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -130,7 +129,7 @@ public final class JsonStateSerializer implements StateSerializer {
         Reading after = read(bytes, type, true);
         byte[] known = serialize(after.state(), type);
         // A name that is unknown to one class may be an alias in another.
-        Assert.state(UnknownFields.agree(tree(next), tree(known)), "they would change a field that this release has");
+        Assert.state(JsonTrees.agree(tree(next), tree(known)), "they would change a field that this release has");
         after.unknown()
             .forEach((owner, names) -> Assert.state(before.unknown().getOrDefault(owner, Set.of()).containsAll(names),
                     "they would move to another class"));
@@ -147,11 +146,11 @@ public final class JsonStateSerializer implements StateSerializer {
 
     /** Return whether one form of a state has all values of another. */
     public boolean includes(byte[] whole, byte[] part) {
-        return UnknownFields.includes(tree(whole), tree(part));
+        return JsonTrees.includes(tree(whole), tree(part));
     }
 
     private JsonNode tree(byte[] bytes) {
-        return this.json.tree(new String(bytes, StandardCharsets.UTF_8));
+        return this.json.exactTree(bytes);
     }
 
     /**

@@ -1,14 +1,16 @@
 package io.processhub.internal.json;
 
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -37,8 +39,10 @@ final class UnknownFields {
     /** The parts of the next state that the known form does not have at their paths. */
     private final List<JsonNode> added = new ArrayList<>();
 
-    /** The objects of the next state whose counterparts have been found. */
-    private final Set<JsonNode> matched = Collections.newSetFromMap(new IdentityHashMap<>());
+    /**
+     * The objects of the next state whose counterparts in the known form have been found.
+     */
+    private final IdentityHashMap<JsonNode, JsonNode> counterparts = new IdentityHashMap<>();
 
     /** Applied last, because the objects are compared until then. */
     private final List<Runnable> copies = new ArrayList<>();
@@ -51,6 +55,11 @@ final class UnknownFields {
 
     /** All objects of the known form, by content. */
     private final Map<JsonNode, List<JsonNode>> byContent = new LinkedHashMap<>();
+
+    /** The different unknown fields among the objects of one content. */
+    private final Map<JsonNode, Set<List<Map<String, JsonNode>>>> variants = new HashMap<>();
+
+    private final Set<JsonNode> unambiguous = new HashSet<>();
 
     private final Set<String> typeProperties;
 
@@ -68,6 +77,9 @@ final class UnknownFields {
         this.names = names;
         this.known = known;
         collect(stored, known);
+        if (this.fields.keySet().stream().anyMatch(this::hasValues) && JsonTrees.lacksField(stored, known)) {
+            throw new IllegalStateException("it also lacks a field, so one may have been renamed or moved");
+        }
     }
 
     private void collect(JsonNode stored, @Nullable JsonNode known) {
@@ -82,8 +94,8 @@ final class UnknownFields {
             }
         }
         else if (stored.isArray()) {
-            List<JsonNode> candidates = new ArrayList<>(known.values());
-            stored.forEach((element) -> collect(element, removeAgreeing(candidates, element)));
+            List<JsonNode> candidates = new LinkedList<>(known.values());
+            stored.forEach((element) -> collect(element, JsonTrees.removeAgreeing(candidates, element)));
         }
         else {
             Map<String, JsonNode> own = new LinkedHashMap<>();
@@ -95,43 +107,16 @@ final class UnknownFields {
                     collect(value, known.get(name));
                 }
             });
-            if (known.propertyNames().stream().allMatch(stored::has)) {
+            // A null may belong to a field that was renamed, and is then dropped.
+            if (own.values().stream().anyMatch(UnknownFields::isSet)
+                    || known.propertyNames().stream().allMatch(stored::has)) {
                 this.fields.put(known, own);
-            }
-            else if (own.values().stream().anyMatch(UnknownFields::isSet)) {
-                throw new IllegalStateException("it also lacks a field, so one may have been renamed");
             }
         }
     }
 
     private static boolean isSet(JsonNode value) {
         return !value.isNull();
-    }
-
-    private static @Nullable JsonNode removeAgreeing(List<JsonNode> candidates, JsonNode element) {
-        for (int i = 0; i < candidates.size(); i++) {
-            if (agree(element, candidates.get(i))) {
-                return candidates.remove(i);
-            }
-        }
-        return null;
-    }
-
-    /**
-     * Return whether the fields that both values have are equal. The order of elements is
-     * ignored, because they may belong to a set.
-     */
-    static boolean agree(JsonNode one, JsonNode other) {
-        if (one.isObject() && other.isObject()) {
-            return one.propertyStream()
-                .allMatch((field) -> !other.has(field.getKey()) || agree(field.getValue(), other.get(field.getKey())));
-        }
-        if (one.isArray() && other.isArray()) {
-            List<JsonNode> candidates = new ArrayList<>(other.values());
-            return one.size() == other.size()
-                    && one.valueStream().allMatch((element) -> removeAgreeing(candidates, element) != null);
-        }
-        return one.equals(other);
     }
 
     /**
@@ -143,24 +128,48 @@ final class UnknownFields {
         addChanged(next, this.known, this.arrived);
         addChanged(this.known, MissingNode.getInstance(), this.byContent);
         match(this.known, next);
-        List<JsonNode> candidates = new ArrayList<>();
-        this.added.forEach((part) -> addObjects(part, candidates));
+        Map<JsonNode, List<JsonNode>> candidates = this.added.stream()
+            .flatMap((part) -> JsonTrees.objects(part).stream())
+            .collect(Collectors.groupingBy((object) -> object, Collectors.toCollection(LinkedList::new)));
         List<JsonNode> lost = new ArrayList<>();
         for (int i = 0; i < this.removed.size(); i++) {
             relocate(this.removed.get(i), candidates, lost);
         }
+        Collection<JsonNode> unmatched = JsonTrees.onePerShape(candidates.values()
+            .stream()
+            .flatMap(List::stream)
+            .filter((object) -> !this.counterparts.containsKey(object)));
         for (JsonNode object : lost) {
-            if (candidates.stream().anyMatch((other) -> !this.matched.contains(other) && isAlike(object, other))) {
+            if (unmatched.stream().anyMatch((other) -> JsonTrees.isAlike(object, other))) {
                 throw new IllegalStateException("an element that has them was changed or replaced");
             }
             // The object may have replaced an equal one, which then seems unchanged.
-            List<JsonNode> equal = this.byContent.getOrDefault(object, List.of());
-            if (equal.size() > this.departed.getOrDefault(object, List.of()).size()
-                    && equal.stream().map(this::allFieldsOf).distinct().count() > 1) {
+            if (this.byContent.getOrDefault(object, List.of()).size() > this.departed.getOrDefault(object, List.of())
+                .size() && variantsOf(object).size() > 1) {
                 throw new IllegalStateException(AMBIGUOUS);
             }
         }
+        requireIdentifiersInPlace(next);
         this.copies.forEach(Runnable::run);
+    }
+
+    /**
+     * Reject a write in which an object seems to have both moved and changed: a value
+     * that only it had now belongs to a similar object, which would get other unknown
+     * fields.
+     */
+    private void requireIdentifiersInPlace(JsonNode next) {
+        Map<Map.Entry<String, JsonNode>, List<JsonNode>> nextOwners = JsonTrees.byIdentifier(next);
+        JsonTrees.byIdentifier(this.known).forEach((identifier, owners) -> {
+            JsonNode owner = owners.getFirst();
+            List<JsonNode> heirs = nextOwners.getOrDefault(identifier, List.of());
+            if (owners.size() == 1 && heirs.stream().noneMatch((heir) -> this.counterparts.get(heir) == owner)
+                    && heirs.stream()
+                        .anyMatch((heir) -> JsonTrees.isAlike(owner, heir)
+                                && !valuesOf(owner).equals(valuesOf(this.counterparts.getOrDefault(heir, heir))))) {
+                throw new IllegalStateException("an object seems to have been both moved and changed");
+            }
+        });
     }
 
     /** Add the objects of a part that the other part does not have at the same place. */
@@ -170,9 +179,12 @@ final class UnknownFields {
             part.forEachEntry((name, value) -> addChanged(value, other.path(name), changed));
         }
         else if (part.isArray()) {
-            List<JsonNode> others = new ArrayList<>(other.isArray() ? other.values() : List.of());
+            Map<JsonNode, Integer> others = new HashMap<>();
+            if (other.isArray()) {
+                other.forEach((element) -> others.merge(element, 1, Integer::sum));
+            }
             for (JsonNode element : part) {
-                if (!others.remove(element)) {
+                if (others.merge(element, -1, Integer::sum) < 0) {
                     addChanged(element, MissingNode.getInstance(), changed);
                 }
             }
@@ -181,22 +193,30 @@ final class UnknownFields {
 
     /** Return whether an object may have moved away, or another one to its place. */
     private boolean isDisplaced(JsonNode before, JsonNode after) {
-        return !before.equals(after) && (!before.isEmpty() && this.arrived.containsKey(before)
-                || this.byContent.getOrDefault(after, List.of())
+        return !before.equals(after)
+                && (!before.isEmpty() && this.arrived.containsKey(before) || variantsOf(after).stream()
+                    .filter((other) -> !after.isEmpty() || !other.getFirst().isEmpty())
+                    .anyMatch((other) -> !other.equals(allFieldsOf(before))));
+    }
+
+    private Set<List<Map<String, JsonNode>>> variantsOf(JsonNode content) {
+        return this.variants.computeIfAbsent(content,
+                (_) -> this.byContent.getOrDefault(content, List.of())
                     .stream()
-                    .filter((other) -> !other.isEmpty() || !fieldsOf(other).isEmpty())
-                    .anyMatch((other) -> !allFieldsOf(other).equals(allFieldsOf(before))));
+                    .map(this::allFieldsOf)
+                    .collect(Collectors.toSet()));
     }
 
     private void match(JsonNode before, JsonNode after) {
-        if (before.isObject() && after.isObject() && hasSameType(before, after) && !isDisplaced(before, after)) {
+        if (before.isObject() && after.isObject() && JsonTrees.hasSameType(before, after)
+                && !isDisplaced(before, after)) {
             // The name may also be an ordinary field of another class, so the values
             // cannot be deleted as those of a sealed subtype are.
             if (hasValues(before)
                     && this.typeProperties.stream().anyMatch((name) -> !before.path(name).equals(after.path(name)))) {
                 throw new IllegalStateException("they would move to another class");
             }
-            this.matched.add(after);
+            this.counterparts.put(after, before);
             Map<String, JsonNode> own = fieldsOf(before);
             this.copies.add(() -> own.forEach(((ObjectNode) after)::putIfAbsent));
             before.forEachEntry((name, value) -> match(value, after.path(name)));
@@ -234,10 +254,11 @@ final class UnknownFields {
     }
 
     /** Find the objects of a removed part among those that were added elsewhere. */
-    private void relocate(JsonNode part, List<JsonNode> candidates, List<JsonNode> lost) {
+    private void relocate(JsonNode part, Map<JsonNode, List<JsonNode>> candidates, List<JsonNode> lost) {
         if (!fieldsOf(part).isEmpty()) {
-            for (JsonNode candidate : candidates) {
-                if (!this.matched.contains(candidate) && candidate.equals(part)) {
+            for (List<JsonNode> equal = candidates.getOrDefault(part, List.of()); !equal.isEmpty();) {
+                JsonNode candidate = equal.removeFirst();
+                if (!this.counterparts.containsKey(candidate)) {
                     requireUnambiguous(part);
                     match(part, candidate);
                     return;
@@ -252,26 +273,22 @@ final class UnknownFields {
 
     private void requireUnambiguous(JsonNode moved) {
         List<JsonNode> sources = this.departed.getOrDefault(moved, List.of());
-        if (sources.stream().anyMatch(this::hasValues)
+        if (this.unambiguous.add(moved) && sources.stream().anyMatch(this::hasValues)
                 && (this.arrived.getOrDefault(moved, List.of()).size() > sources.size()
                         || sources.stream().map(this::allFieldsOf).distinct().count() > 1)) {
             throw new IllegalStateException(AMBIGUOUS);
         }
     }
 
-    /** Return whether a value has everything that another has, except for nulls. */
-    static boolean includes(JsonNode whole, JsonNode part) {
-        if (part.isObject()) {
-            return part.propertyStream().allMatch((field) -> includes(whole.path(field.getKey()), field.getValue()));
-        }
-        if (part.isArray()) {
-            return IntStream.range(0, part.size()).allMatch((i) -> includes(whole.path(i), part.path(i)));
-        }
-        return part.isNull() || part.equals(whole);
+    private boolean hasValues(JsonNode object) {
+        return !valuesOf(object).isEmpty();
     }
 
-    private boolean hasValues(JsonNode object) {
-        return fieldsOf(object).values().stream().anyMatch(UnknownFields::isSet);
+    private Set<Map.Entry<String, JsonNode>> valuesOf(JsonNode object) {
+        return fieldsOf(object).entrySet()
+            .stream()
+            .filter((field) -> isSet(field.getValue()))
+            .collect(Collectors.toSet());
     }
 
     private Map<String, JsonNode> fieldsOf(JsonNode object) {
@@ -279,26 +296,7 @@ final class UnknownFields {
     }
 
     private List<Map<String, JsonNode>> allFieldsOf(JsonNode part) {
-        List<JsonNode> objects = new ArrayList<>();
-        addObjects(part, objects);
-        return objects.stream().map(this::fieldsOf).toList();
-    }
-
-    private static void addObjects(JsonNode part, List<JsonNode> objects) {
-        if (part.isObject()) {
-            objects.add(part);
-        }
-        part.forEach((inner) -> addObjects(inner, objects));
-    }
-
-    private static boolean hasSameType(JsonNode one, JsonNode other) {
-        return Objects.equals(one.get(SealedTypeIntrospector.PROPERTY), other.get(SealedTypeIntrospector.PROPERTY));
-    }
-
-    /** Return whether two objects may have one class, which can omit empty fields. */
-    private static boolean isAlike(JsonNode one, JsonNode other) {
-        return hasSameType(one, other) && (one.propertyNames().stream().allMatch(other::has)
-                || other.propertyNames().stream().allMatch(one::has));
+        return JsonTrees.objects(part).stream().map(this::fieldsOf).toList();
     }
 
 }

@@ -25,6 +25,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.databind.DatabindException;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
@@ -406,6 +407,21 @@ public final class ValueJson {
      */
     public JsonNode tree(String json) {
         return this.mapper.readTree(json);
+    }
+
+    /** Parse JSON into a tree that is written with the same values. */
+    JsonNode exactTree(byte[] json) {
+        try (JsonParser parser = new JsonParserDelegate(this.mapper.createParser(json)) {
+
+            // Makes Jackson use a double, because a BigDecimal has no negative zero.
+            @Override
+            public boolean isNaN() {
+                return getString().equals("-0.0");
+            }
+
+        }) {
+            return this.mapper.readTree(parser);
+        }
     }
 
     /** Introspect a type in advance, because its first use is slow. */

@@ -231,8 +231,8 @@ public final class StateCodec {
             return json.keepUnknownFields(stored, reading, next, type);
         }
         catch (IllegalStateException ex) {
-            throw new IllegalStateException(
-                    describe(reading) + ". They cannot be kept, because " + ex.getMessage() + ". " + REMEDY);
+            throw new IllegalStateException(describe(reading) + ". At least one of them cannot be kept, because "
+                    + ex.getMessage() + ". " + REMEDY);
         }
     }
 

@@ -111,6 +111,38 @@ class UnknownFieldsTest {
     }
 
     @Test
+    void fieldThatMovedToAnotherObjectIsRejected() {
+        assertThatThrownBy(
+                () -> write("{'done':[],'n':5,'current':{'id':'a'}}", new Tasks(new Task("a", 1), List.of())))
+            .hasMessageContaining("renamed or moved");
+    }
+
+    @Test
+    void objectThatIsBothMovedAndChangedIsRejected() {
+        String a = "{'id':'a','n':0,'x':1}";
+        assertThatThrownBy(
+                () -> write("{'current':" + a + ",'done':[]}", new Tasks(new Task("b", 0), List.of(new Task("a", 1)))))
+            .hasMessageContaining("both moved and changed");
+        assertThatThrownBy(
+                () -> write("{'current':" + a + ",'done':[{'id':'b','n':0}]}", new Tasks(new Task("b", 1), List.of())))
+            .hasMessageContaining("both moved and changed");
+        assertThat(write("{'current':" + a + ",'done':[]}", new Tasks(new Task("a", 1), List.of(new Task("b", 0)))))
+            .contains("{\"id\":\"a\",\"n\":1,\"x\":1}");
+    }
+
+    @Test
+    void elementThatChangesWhichFieldsItOmitsIsRejected() {
+        assertThatThrownBy(() -> write("{'all':[{'n':0,'open':0,'closed':0,'x':0},{'n':1,'open':1,'x':1}]}",
+                new Phases(List.of(new Phase(0, 0, 0), new Phase(1, null, 1)))))
+            .hasMessageContaining("changed or replaced");
+    }
+
+    @Test
+    void negativeZeroIsPreserved() {
+        assertThat(write("{'degrees':1.0,'x':-0.0}", new Temperature(-0.0))).isEqualTo("{\"degrees\":-0.0,\"x\":-0.0}");
+    }
+
+    @Test
     void unknownFieldsDoNotMoveToAnotherSubtype() {
         String cat = "{'kind':'cat','v':1,'x':1}";
         assertThat(write("{'pets':{'a':" + cat + "}}", new Home(Map.of("a", new Cat(2))))).contains("\"x\":1");
@@ -174,6 +206,22 @@ class UnknownFieldsTest {
 
     @JsonInclude(JsonInclude.Include.NON_NULL)
     record Sparse(int n, @Nullable String note) {
+    }
+
+    record Task(String id, int n) {
+    }
+
+    record Tasks(Task current, List<Task> done) {
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Phase(int n, @Nullable Integer open, @Nullable Integer closed) {
+    }
+
+    record Phases(List<Phase> all) {
+    }
+
+    record Temperature(double degrees) {
     }
 
     record Home(Map<String, Pet> pets) {
