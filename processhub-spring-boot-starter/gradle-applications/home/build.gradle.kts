@@ -16,7 +16,10 @@ dependencies {
     implementation("io.processhub:processhub-spring-boot-starter:0.1.0-SNAPSHOT")
     implementation("tools.jackson.module:jackson-module-kotlin")
     implementation("org.jetbrains.kotlinx:kotlinx-coroutines-reactor")    // only for suspend functions
+    implementation("org.springframework.boot:spring-boot-reactor")
+    implementation("io.micrometer:context-propagation")
     implementation("org.springframework.boot:spring-boot-starter-jdbc")
+    implementation("org.springframework.boot:spring-boot-starter-security")
     implementation("org.springframework.boot:spring-boot-starter-validation")
     implementation("org.springframework.boot:spring-boot-starter-webmvc")
     runtimeOnly("com.h2database:h2")

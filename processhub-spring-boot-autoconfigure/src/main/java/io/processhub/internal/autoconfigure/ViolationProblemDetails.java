@@ -34,9 +34,9 @@ final class ViolationProblemDetails {
                 || ex.getConstraintViolations().stream().anyMatch(ViolationProblemDetails::isOfReturnValue)) {
             HttpStatus status = HttpStatus.INTERNAL_SERVER_ERROR;
             this.failures.warn(status, "Responding with status {}: {}", status.value(), ex.getMessage());
-            return problem(status, "The request failed.");
+            return problem(status, "The request failed.", false);
         }
-        ProblemDetail problem = problem(HttpStatus.BAD_REQUEST, "The request is invalid.");
+        ProblemDetail problem = problem(HttpStatus.BAD_REQUEST, "The request is invalid.", ex.wasNotExecuted());
         problem.setProperty("violations",
                 ex.getConstraintViolations()
                     .stream()
@@ -47,9 +47,9 @@ final class ViolationProblemDetails {
         return problem;
     }
 
-    private static ProblemDetail problem(HttpStatus status, String detail) {
+    private static ProblemDetail problem(HttpStatus status, String detail, boolean notExecuted) {
         ProblemDetail problem = ProblemDetail.forStatusAndDetail(status, detail);
-        problem.setProperty("notExecuted", false);
+        problem.setProperty("notExecuted", notExecuted);
         problem.setProperty("retrySafe", false);
         return problem;
     }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
+import io.processhub.internal.type.Coroutines;
+
 import org.springframework.security.authentication.AnonymousAuthenticationToken;
 import org.springframework.security.authentication.AuthenticationTrustResolver;
 import org.springframework.security.authentication.AuthenticationTrustResolverImpl;
@@ -24,6 +26,9 @@ final class CallerAuthentication {
 
     static final String NAME = "auth:name";
 
+    /** Marks a call whose user is unknown, as opposed to one that has no user. */
+    static final String LOST = "auth:lost";
+
     private static final String KIND = "auth:kind";
 
     private static final String AUTHORITY = "auth:";
@@ -37,6 +42,9 @@ final class CallerAuthentication {
     static void capture(Map<String, String> context) {
         Authentication caller = SecurityContextHolder.getContext().getAuthentication();
         if (caller == null || !caller.isAuthenticated()) {
+            if (Coroutines.mayHaveLostContext()) {
+                context.put(LOST, "");
+            }
             return;
         }
         context.put(NAME, String.valueOf(caller.getName()));

@@ -316,8 +316,10 @@ public final class HubCalls implements ChildClient.Caller {
                 return call.future();
             };
             CompletableFuture<@Nullable Object> result = (idempotencyKey == null) ? send.apply(context)
-                    : new CallRetries(deadline, (attempt) -> send.apply(attempt.addTo(context))).start(IdempotencyKey
-                        .of(method.id(), idempotencyKey, context.getOrDefault(CallerAuthentication.NAME, "")));
+                    : context.containsKey(CallerAuthentication.LOST) ? rejectKeyWithoutUser(key)
+                            : new CallRetries(deadline, (attempt) -> send.apply(attempt.addTo(context)))
+                                .start(IdempotencyKey.of(method.id(), idempotencyKey,
+                                        context.getOrDefault(CallerAuthentication.NAME, "")));
             if (sending != null) {
                 OutgoingCall.observe(result, sending.ending());
             }
@@ -328,6 +330,15 @@ public final class HubCalls implements ChildClient.Caller {
                     "child '" + key + "': the arguments cannot be sent as JSON: " + ex.getOriginalMessage(), null, true,
                     false));
         }
+    }
+
+    private static CompletableFuture<@Nullable Object> rejectKeyWithoutUser(ChildKey key) {
+        return CompletableFuture.failedFuture(new ChildCallException(key, Reason.NOT_SUPPORTED, "child '" + key
+                + "': the call was not executed, because its coroutine may have lost the authentication, so different users"
+                + " could share its idempotency key. The coroutine needs Spring's PropagationContextElement: on Spring MVC,"
+                + " add spring-boot-reactor and io.micrometer:context-propagation, and set"
+                + " spring.reactor.context-propagation=auto. On WebFlux, turn off"
+                + " processhub.calls.propagate-authentication, and include the user in the key", null, true, false));
     }
 
     /**

@@ -11,6 +11,8 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.type.WritableTypeId;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
@@ -23,6 +25,7 @@ import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.ser.std.DelegatingSerializer;
 
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ReflectionUtils;
@@ -50,7 +53,10 @@ final class KotlinTypes {
     static boolean isObject(Class<?> type) {
         return KotlinDetector.isKotlinType(type) && Stream.of(type.getDeclaredFields())
             .anyMatch((field) -> field.getName().equals("INSTANCE") && field.getType() == type
-                    && Modifier.isStatic(field.getModifiers()));
+                    && Modifier.isStatic(field.getModifiers()))
+        // A companion object can declare such a field in an ordinary class.
+                && Stream.of(type.getDeclaredConstructors())
+                    .allMatch((one) -> one.getParameterCount() == 0 && Modifier.isPrivate(one.getModifiers()));
     }
 
     static final class Writing extends ValueSerializerModifier {
@@ -63,6 +69,9 @@ final class KotlinTypes {
             Class<?> type = description.getBeanClass();
             if (type.getName().equals("kotlin.Result")) {
                 return new Rejecting(type, " would be read back as a success. Use a sealed class for the outcomes");
+            }
+            if (KotlinDetector.isInlineClass(type) && SealedTypeIntrospector.base(type) != null) {
+                return new ValueSubtypeSerializer(serializer);
             }
             return (isObject(type)
                     && description.get().findProperties().stream().anyMatch(BeanPropertyDefinition::hasSetter))
@@ -94,6 +103,31 @@ final class KotlinTypes {
             return (content.getGenericType() instanceof Class<?> && !type.getName().equals("kotlin.time.Duration"))
                     ? deserializer : new ValueClassDeserializer(content, config.getTypeFactory()
                         .resolveMemberType(content.getGenericType(), description.getType().getBindings()));
+        }
+
+    }
+
+    /**
+     * Writes a value class of a sealed type as an array of its type ID and its content,
+     * which has no place for a property.
+     */
+    private static final class ValueSubtypeSerializer extends DelegatingSerializer {
+
+        ValueSubtypeSerializer(ValueSerializer<?> content) {
+            super(content);
+        }
+
+        @Override
+        protected ValueSerializer<Object> newDelegatingInstance(ValueSerializer<?> content) {
+            return new ValueSubtypeSerializer(content);
+        }
+
+        @Override
+        public void serializeWithType(Object value, JsonGenerator generator, SerializationContext context,
+                TypeSerializer types) {
+            WritableTypeId id = types.writeTypePrefix(generator, context, types.typeId(value, JsonToken.VALUE_STRING));
+            serialize(value, generator, context);
+            types.writeTypeSuffix(generator, context, id);
         }
 
     }

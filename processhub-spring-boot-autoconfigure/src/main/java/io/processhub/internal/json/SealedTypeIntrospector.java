@@ -21,6 +21,7 @@ import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 
 /**
@@ -130,6 +131,14 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     @Override
     public JsonTypeInfo.@Nullable Value findPolymorphicTypeInfo(MapperConfig<?> config, Annotated annotated) {
         return (annotated instanceof AnnotatedClass && needsTypeId(annotated.getRawType())) ? KIND : null;
+    }
+
+    @Override
+    public @Nullable Object findTypeResolverBuilder(MapperConfig<?> config, Annotated annotated) {
+        Class<?> type = annotated.getRawType();
+        return (annotated instanceof AnnotatedClass && type.getTypeParameters().length > 0
+                && KotlinDetector.isKotlinReflectPresent() && KotlinDetector.isKotlinType(type) && needsTypeId(type))
+                        ? new KotlinSubtypes() : null;
     }
 
     private static boolean needsTypeId(Class<?> type) {

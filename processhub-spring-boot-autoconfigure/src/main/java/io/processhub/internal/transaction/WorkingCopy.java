@@ -221,7 +221,7 @@ final class WorkingCopy {
         if (!this.locked) {
             throw new ChildStateException(this.state.key(),
                     "another call or transaction of this child did not release the state within processhub.save-timeout or the transaction's timeout."
-                            + " This also happens if a call waits for another thread that uses the state",
+                            + " This also happens if a call waits for another thread that uses the state, such as a dispatcher within runBlocking",
                     null);
         }
     }

@@ -198,7 +198,7 @@ public final class ChildClient implements InvocationHandler {
             return runDefaultLocally(proxy, method, args);
         }
         if (KotlinDetector.isSuspendingFunction(method)) {
-            return Coroutines.suspendUntil(invokeAsync(proxy, method, args, target), method, args);
+            return Coroutines.suspendFor(() -> invokeAsync(proxy, method, args, target), method, args);
         }
         if (!target.async()) {
             EventLoops.warnIfBlocked(this.api, method.getName());

@@ -8,6 +8,7 @@ import java.lang.reflect.WildcardType;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 import io.processhub.ProcessHubException;
 import kotlin.Unit;
@@ -22,6 +23,7 @@ import kotlinx.coroutines.CoroutineStart;
 import kotlinx.coroutines.Job;
 import kotlinx.coroutines.ThreadContextElementKt;
 import kotlinx.coroutines.future.FutureKt;
+import kotlinx.coroutines.reactor.ReactorContext;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 
@@ -46,20 +48,33 @@ public final class Coroutines {
     private static final boolean IS_PRESENT = ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt",
             Coroutines.class.getClassLoader());
 
-    /** The thread of the call whose coroutine the current thread is running. */
-    private static final ThreadLocal<@Nullable Thread> CALL_THREAD = new ThreadLocal<>();
+    /** The call whose coroutine the current thread is running. */
+    private static final ThreadLocal<@Nullable Call> CALL = new ThreadLocal<>();
+
+    /** Bound while a coroutine that may have lost its user makes a call. */
+    private static final ScopedValue<Boolean> WITHOUT_CONTEXT = ScopedValue.newInstance();
 
     /**
      * Completes a function within the advice of its bean. Spring would only create a
-     * publisher there, so a JDBC transaction would end before the function begins.
+     * publisher there, so a JDBC transaction would end before the function begins. Other
+     * invocations of that bean are not affected.
      */
     private static final Advisor INNERMOST = new DefaultPointcutAdvisor((MethodInterceptor) (invocation) -> {
         Method method = invocation.getMethod();
-        return (KotlinDetector.isSuspendingFunction(method) && Thread.currentThread().equals(CALL_THREAD.get()))
-                ? call(method, Objects.requireNonNull(invocation.getThis()),
-                        Arrays.copyOf(invocation.getArguments(), KotlinMethods.parameterCount(method)))
-                : invocation.proceed();
+        return (KotlinDetector.isSuspendingFunction(method)
+                && new Call(Thread.currentThread(), true).equals(CALL.get()))
+                        ? call(method, Objects.requireNonNull(invocation.getThis()),
+                                Arrays.copyOf(invocation.getArguments(), KotlinMethods.parameterCount(method)))
+                        : invocation.proceed();
     });
+
+    /**
+     * The invocation of a suspend function by the hub.
+     *
+     * @param inAdvice whether it has not yet reached the proxy's target
+     */
+    private record Call(Thread thread, boolean inAdvice) {
+    }
 
     private Coroutines() {
     }
@@ -99,16 +114,15 @@ public final class Coroutines {
         Assert.state(IS_PRESENT, () -> method + findProblem(method));
         completeWithinAdvice(bean);
         ReflectionUtils.makeAccessible(method);
-        Object result = Kotlin.runBlocking((continuation) -> KotlinMethods.invoke(method, bean, args, continuation));
-        // A function that has not suspended returns the content of a value class.
+        Object result = Kotlin.runBlocking(new Call(Thread.currentThread(), bean instanceof Advised),
+                (continuation) -> KotlinMethods.invoke(method, bean, args, continuation));
         Class<?> type = resultClass(method);
-        if (result != null && KotlinDetector.isInlineClass(type) && !type.isInstance(result)) {
-            Method box = ClassUtils.getMethod(type, "box-impl",
-                    ClassUtils.getMethod(type, "unbox-impl").getReturnType());
-            ReflectionUtils.makeAccessible(box);
-            return box.invoke(null, result);
+        if (result == null || result.equals(KotlinMethods.nullResult(method, type))) {
+            return null;
         }
-        return result;
+        // A function that has not suspended returns the content of a value class.
+        return (KotlinDetector.isInlineClass(type) && !type.isInstance(result)) ? KotlinMethods.box(type, result)
+                : result;
     }
 
     /** Run a suspend function of a bean that may be a proxy, for use as a callback. */
@@ -137,8 +151,8 @@ public final class Coroutines {
 
     /** Reject a change that a call's coroutine makes on another thread. */
     public static void requireCallThread() {
-        Thread call = IS_PRESENT ? CALL_THREAD.get() : null;
-        if ((call != null) ? !call.equals(Thread.currentThread()) : NestedCoroutines.isAwaitedByCall()) {
+        Call call = IS_PRESENT ? CALL.get() : null;
+        if ((call != null) ? !call.thread().equals(Thread.currentThread()) : NestedCoroutines.isAwaitedByCall()) {
             throw new ProcessHubException(
                     "The state and messages cannot be used on another dispatcher, because the call's transaction belongs to its"
                             + " own thread. Return the result from withContext, and use the state or send the message after it.");
@@ -146,12 +160,24 @@ public final class Coroutines {
     }
 
     /**
-     * Suspend the caller of a proxy until a reply arrives.
+     * Make a call, and suspend the caller of a proxy until its reply arrives.
      * @return the value that the proxy's method has to return
      */
-    static Object suspendUntil(CompletableFuture<@Nullable Object> reply, Method method, @Nullable Object[] args) {
-        return Kotlin.suspendUntil(reply, resultType(method) == void.class,
-                Objects.requireNonNull(args[args.length - 1]));
+    static Object suspendFor(Supplier<CompletableFuture<@Nullable Object>> call, Method method,
+            @Nullable Object[] args) {
+        Object caller = Objects.requireNonNull(args[args.length - 1]);
+        CompletableFuture<@Nullable Object> reply = Kotlin.losesThreadLocals(caller)
+                ? ScopedValue.where(WITHOUT_CONTEXT, true).call(call::get) : call.get();
+        Class<?> type = resultClass(method);
+        return Kotlin.suspendUntil(reply, type == void.class, KotlinMethods.nullResult(method, type), caller);
+    }
+
+    /**
+     * Return whether the current thread is making a call for a coroutine that may serve a
+     * user, and that does not keep its thread-local values when it resumes.
+     */
+    public static boolean mayHaveLostContext() {
+        return WITHOUT_CONTEXT.isBound();
     }
 
     /** Start a function in the context of a caller's continuation. */
@@ -171,9 +197,30 @@ public final class Coroutines {
     @SuppressWarnings("unchecked")
     private static final class Kotlin {
 
-        static @Nullable Object runBlocking(Body body) throws InterruptedException {
-            Object result = BuildersKt.<Object>runBlocking(
-                    ThreadContextElementKt.asContextElement(CALL_THREAD, Thread.currentThread()),
+        /** Named, because the class needs Micrometer's context propagation. */
+        private static final String PROPAGATION = "org.springframework.core.PropagationContextElement";
+
+        /**
+         * Spring starts its coroutines, such as those of controllers, through Reactor.
+         */
+        static boolean losesThreadLocals(Object caller) {
+            CoroutineContext context = ((Continuation<?>) caller).getContext();
+            Call call = CALL.get();
+            ReactorContext reactor = context.get(ReactorContext.Key);
+            boolean propagates = context.fold(false,
+                    (found, element) -> found || element.getClass().getName().equals(PROPAGATION));
+            if (propagates) {
+                // WebFlux has its user only in Reactor's context.
+                return reactor != null && reactor.getContext()
+                    .stream()
+                    .anyMatch((entry) -> entry.getKey() instanceof Class<?> key
+                            && key.getSimpleName().equals("SecurityContext"));
+            }
+            return (call != null) ? !call.thread().equals(Thread.currentThread()) : reactor != null;
+        }
+
+        static @Nullable Object runBlocking(Call call, Body body) throws InterruptedException {
+            Object result = BuildersKt.<Object>runBlocking(ThreadContextElementKt.asContextElement(CALL, call),
                     (_, continuation) -> run(body, continuation));
             return (result instanceof Unit) ? null : result;
         }
@@ -188,8 +235,10 @@ public final class Coroutines {
          * Always suspend, because a proxy would wrap a checked exception that it throws
          * directly.
          */
-        static Object suspendUntil(CompletableFuture<@Nullable Object> reply, boolean unit, Object caller) {
-            CompletableFuture<@Nullable Object> result = unit ? reply.thenApply((_) -> Unit.INSTANCE) : reply;
+        static Object suspendUntil(CompletableFuture<@Nullable Object> reply, boolean unit, @Nullable Object ifNull,
+                Object caller) {
+            CompletableFuture<@Nullable Object> result = reply
+                .<@Nullable Object>thenApply((value) -> unit ? Unit.INSTANCE : (value != null) ? value : ifNull);
             Function1<Continuation<@Nullable Object>, @Nullable Object> await = (continuation) -> FutureKt.await(result,
                     continuation);
             ContinuationKt.startCoroutine((Function1<Continuation<? super Object>, Object>) (Object) await,

@@ -117,7 +117,7 @@ public final class DeclaredExceptions {
             Throwable copy = (type != null) ? create(type, parts, json) : null;
             if (Violations.IS_PRESENT && parts.length > 2
                     && (VIOLATIONS.equals(parts[1]) || copy != null && DECLARED_VIOLATIONS.equals(parts[1]))) {
-                return Violations.read(parts[0], parts[2], copy);
+                return Violations.read(parts[0], parts[2], copy, VIOLATIONS.equals(parts[1]));
             }
             if (copy != null) {
                 // getMessage() throws here if it needs a field that was not copied.

@@ -4,12 +4,14 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import kotlin.Metadata;
 import kotlin.reflect.KClass;
 import kotlin.reflect.KFunction;
 import kotlin.reflect.KParameter;
@@ -19,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Handles the differences between a Kotlin function and its JVM method. The compiler
@@ -69,7 +72,32 @@ public final class KotlinMethods {
             return null;
         }
         return KotlinDetector.isKotlinReflectPresent() ? Reflection.erasedValueClass(method, types)
-                : Reflection.UNKNOWN;
+                : resultIfMentioned(method);
+    }
+
+    /** Without reflection, only the types that the whole interface uses are known. */
+    private static @Nullable String resultIfMentioned(Method method) {
+        Metadata metadata = method.getDeclaringClass().getAnnotation(Metadata.class);
+        return (metadata != null && List.of(metadata.d2()).contains("Lkotlin/Result;")) ? "kotlin.Result" : null;
+    }
+
+    /**
+     * Return the result of a suspend function that is sent as null, if there is one: a
+     * value class that is not nullable itself, and holds null.
+     */
+    static @Nullable Object nullResult(Method method, Class<?> type) {
+        return (KotlinDetector.isInlineClass(type) && KotlinDetector.isKotlinReflectPresent()
+                && !content(type).isPrimitive() && !Reflection.returnsNullable(method)) ? box(type, null) : null;
+    }
+
+    static Object box(Class<?> valueClass, @Nullable Object content) {
+        Method box = ClassUtils.getMethod(valueClass, "box-impl", content(valueClass));
+        ReflectionUtils.makeAccessible(box);
+        return Objects.requireNonNull(ReflectionUtils.invokeMethod(box, null, content));
+    }
+
+    private static Class<?> content(Class<?> valueClass) {
+        return ClassUtils.getMethod(valueClass, "unbox-impl").getReturnType();
     }
 
     /**
@@ -79,7 +107,7 @@ public final class KotlinMethods {
         return method.getParameterCount() - (KotlinDetector.isSuspendingFunction(method) ? 1 : 0);
     }
 
-    private static String declaredName(String name) {
+    static String declaredName(String name) {
         return name.replaceFirst("-.*", "");
     }
 
@@ -105,8 +133,8 @@ public final class KotlinMethods {
         Class<?> primitive = ClassUtils.resolvePrimitiveClassName(earlier);
         return ChildMethods.unqualified(type.getName()).equals(earlier)
                 || primitive != null && ClassUtils.resolvePrimitiveIfNecessary(primitive) == type
-                || KotlinDetector.isInlineClass(type) && accepts(ClassUtils
-                    .resolvePrimitiveIfNecessary(ClassUtils.getMethod(type, "unbox-impl").getReturnType()), earlier);
+                || KotlinDetector.isInlineClass(type)
+                        && accepts(ClassUtils.resolvePrimitiveIfNecessary(content(type)), earlier);
     }
 
     /** Return the static method that supplies the default values. */
@@ -155,23 +183,39 @@ public final class KotlinMethods {
     /** Inner class that avoids a hard dependency on Kotlin. */
     private static final class Reflection {
 
-        static final String UNKNOWN = "a generic value class such as kotlin.Result";
+        /** The types that JSON preserves without a declaration. */
+        private static final Set<String> NATURAL = Set.of("kotlin.String", "kotlin.Int", "kotlin.Double",
+                "kotlin.Boolean");
 
         static @Nullable String erasedValueClass(Method method, List<Type> types) {
             KFunction<?> function = ReflectJvmMapping.getKotlinFunction(method);
             if (function == null) {
-                // The name of a property's accessor has a hash only for its own type.
-                return UNKNOWN;
+                // The method is a property's accessor.
+                return resultIfMentioned(method);
             }
             List<KType> declared = new ArrayList<>(parameters(function).map(KParameter::getType).toList());
             declared.add(function.getReturnType());
             for (int i = 0; i < types.size(); i++) {
                 if (types.get(i) == Object.class && declared.get(i).getClassifier() instanceof KClass<?> type
-                        && type.isValue()) {
+                        && type.isValue()
+                        && ("kotlin.Result".equals(type.getQualifiedName()) || !hasNaturalArguments(declared.get(i)))) {
                     return type.getQualifiedName();
                 }
             }
             return null;
+        }
+
+        private static boolean hasNaturalArguments(KType type) {
+            return type.getArguments()
+                .stream()
+                .allMatch((argument) -> argument.getType() != null
+                        && argument.getType().getClassifier() instanceof KClass<?> one
+                        && NATURAL.contains(String.valueOf(one.getQualifiedName())));
+        }
+
+        static boolean returnsNullable(Method method) {
+            KFunction<?> function = ReflectJvmMapping.getKotlinFunction(method);
+            return function == null || function.getReturnType().isMarkedNullable();
         }
 
         static boolean areOptional(Method method, int from) {

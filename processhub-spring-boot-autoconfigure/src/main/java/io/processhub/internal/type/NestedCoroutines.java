@@ -2,13 +2,14 @@ package io.processhub.internal.type;
 
 import java.lang.StackWalker.StackFrame;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogThrottle;
 
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.core.KotlinDetector;
@@ -24,6 +25,11 @@ public final class NestedCoroutines {
     private static final String BUILDERS = "kotlinx.coroutines.BuildersKt";
 
     private static final boolean IS_PRESENT = ClassUtils.isPresent(BUILDERS, NestedCoroutines.class.getClassLoader());
+
+    /** Each level of lambdas appends a number to the class name. */
+    private static final Pattern NESTED = Pattern.compile("\\$\\d+\\$.*\\d$");
+
+    private static final LogThrottle warnings = new LogThrottle(EscapingLogger.of(NestedCoroutines.class));
 
     /** The threads of the running calls, and the classes of their Kotlin beans. */
     private static final Map<Thread, Class<?>> CALLS = new ConcurrentHashMap<>();
@@ -46,7 +52,8 @@ public final class NestedCoroutines {
     }
 
     /**
-     * Return whether a call on another thread waits for the current thread's coroutine.
+     * Return whether the current thread runs a coroutine that is part of a call's
+     * {@code runBlocking} on another thread.
      */
     static boolean isAwaitedByCall() {
         if (CALLS.isEmpty() || CALLS.containsKey(Thread.currentThread())) {
@@ -56,36 +63,44 @@ public final class NestedCoroutines {
             .walk((frames) -> frames.filter((frame) -> frame.getMethodName().equals("invokeSuspend"))
                 .map(StackFrame::getClassName)
                 .toList());
+        // Only the outermost one shows where the coroutine was started or resumed.
         return !coroutines.isEmpty() && CALLS.entrySet()
             .stream()
-            .anyMatch((call) -> coroutines.stream().anyMatch((name) -> awaits(call.getKey(), call.getValue(), name)));
+            .anyMatch((call) -> awaits(call.getKey(), call.getValue(), coroutines.getLast()));
     }
 
     private static boolean awaits(Thread call, Class<?> bean, String coroutine) {
-        for (Class<?> owner = bean; owner != null; owner = owner.getSuperclass()) {
-            String function = declaringFunction(coroutine, owner);
-            if (function != null) {
-                List<String> waiting = functionsInRunBlocking(call, owner);
-                // Any of the waiting functions may have called a suspend function.
-                return waiting.contains(function) || !waiting.isEmpty() && suspends(owner, function);
+        Class<?> owner = bean;
+        while (owner != null && !coroutine.startsWith(owner.getName() + '$')) {
+            owner = owner.getSuperclass();
+        }
+        if (owner == null) {
+            return false;
+        }
+        String function = functionOf(coroutine, owner);
+        StackTraceElement[] frames = call.getStackTrace();
+        for (int i = 1; i < frames.length; i++) {
+            String caller = frames[i].getClassName();
+            if (!frames[i - 1].getClassName().startsWith(BUILDERS)
+                    || !frames[i - 1].getMethodName().startsWith("runBlocking")
+                    || !(caller + '$').startsWith(owner.getName() + '$')) {
+                continue;
+            }
+            // Without a dispatcher, the lambda of runBlocking stays on the call's thread,
+            // so one that is not nested in another lambda belongs to another scope.
+            boolean hasDispatcher = !frames[i - 1].getMethodName().endsWith("$default");
+            if (function.equals(caller.equals(owner.getName()) ? sourceName(frames[i].getMethodName())
+                    : functionOf(caller, owner))) {
+                return hasDispatcher || NESTED.matcher(coroutine).find();
+            }
+            if (suspends(owner, function)) {
+                warnings.warn(coroutine, "The suspend function {}.{} uses the state or sends a message on another"
+                        + " dispatcher. If the function that is now in runBlocking has called it, that change is not part"
+                        + " of the call, and remains if the call fails. Declare that function suspend instead.",
+                        owner.getName(), function);
             }
         }
         return false;
-    }
-
-    private static List<String> functionsInRunBlocking(Thread call, Class<?> owner) {
-        List<String> functions = new ArrayList<>();
-        StackTraceElement[] frames = call.getStackTrace();
-        for (int i = 1; i < frames.length; i++) {
-            if (frames[i - 1].getClassName().startsWith(BUILDERS)
-                    && frames[i - 1].getMethodName().startsWith("runBlocking")) {
-                String caller = frames[i].getClassName();
-                Stream.ofNullable(caller.equals(owner.getName()) ? sourceName(frames[i].getMethodName())
-                        : declaringFunction(caller, owner))
-                    .forEach(functions::add);
-            }
-        }
-        return functions;
     }
 
     private static boolean suspends(Class<?> owner, String function) {
@@ -95,10 +110,9 @@ public final class NestedCoroutines {
             .anyMatch((name) -> sourceName(name).equals(function));
     }
 
-    /** Return the function of a class that declares a lambda, if there is one. */
-    private static @Nullable String declaringFunction(String lambda, Class<?> owner) {
-        String prefix = owner.getName() + '$';
-        return lambda.startsWith(prefix) ? sourceName(lambda.substring(prefix.length())) : null;
+    /** Return the function of a class that declares a lambda. */
+    private static String functionOf(String lambda, Class<?> owner) {
+        return sourceName(lambda.substring(owner.getName().length() + 1));
     }
 
     /** Remove what the compiler appends to a name for lambdas and value classes. */

@@ -62,8 +62,8 @@ public final class Violations {
      * Return an exception that has the written violations.
      * @param declared the copy of the exception, if the caller has declared its type
      */
-    static Throwable read(@Nullable String message, String written, @Nullable Throwable declared) {
-        return Copies.read(message, written, declared);
+    static Throwable read(@Nullable String message, String written, @Nullable Throwable declared, boolean ofArguments) {
+        return Copies.read(message, written, declared, ofArguments);
     }
 
     /** Distinguishes the violations in a child from those in the caller's own code. */
@@ -71,8 +71,19 @@ public final class Violations {
 
         private static final long serialVersionUID = 1L;
 
-        ChildConstraintViolationException(@Nullable String message, Set<ConstraintViolation<?>> violations) {
+        private final boolean notExecuted;
+
+        ChildConstraintViolationException(@Nullable String message, Set<ConstraintViolation<?>> violations,
+                boolean notExecuted) {
             super(message, violations);
+            this.notExecuted = notExecuted;
+        }
+
+        /**
+         * Return whether the call's own arguments are invalid, so its method did not run.
+         */
+        public boolean wasNotExecuted() {
+            return this.notExecuted;
         }
 
     }
@@ -133,17 +144,23 @@ public final class Violations {
 
         private static Violation copy(ConstraintViolation<?> violation) {
             List<Node> nodes = new ArrayList<>();
-            violation.getPropertyPath()
-                .forEach((node) -> nodes.add(new Node(node.getName(), node.getKind(), node.isInIterable(),
-                        node.getIndex(), Objects.toString(node.getKey(), null), node.toString())));
+            String path = violation.getPropertyPath().toString();
+            for (Path.Node node : violation.getPropertyPath()) {
+                // Kotlin appends a hash to the name of a function that has a value class.
+                String function = (node.getKind() == ElementKind.METHOD) ? KotlinMethods.declaredName(node.getName())
+                        : null;
+                path = (function != null) ? function + path.substring(node.getName().length()) : path;
+                nodes.add(new Node((function != null) ? function : node.getName(), node.getKind(), node.isInIterable(),
+                        node.getIndex(), Objects.toString(node.getKey(), null),
+                        (function != null) ? function : node.toString()));
+            }
             return new Violation(violation.getMessage(), violation.getMessageTemplate(),
-                    ClassUtils.getUserClass(violation.getRootBeanClass()).getName(),
-                    violation.getPropertyPath().toString(), nodes);
+                    ClassUtils.getUserClass(violation.getRootBeanClass()).getName(), path, nodes);
         }
 
         /** Spring does not retain the violation of a cross-parameter constraint. */
         private static Violation copy(MethodValidationException adapted, MessageSourceResolvable error) {
-            String method = adapted.getMethod().getName();
+            String method = KotlinMethods.declaredName(adapted.getMethod().getName());
             String name = "<cross-parameter>";
             return new Violation(error.getDefaultMessage(), error.getDefaultMessage(),
                     ClassUtils.getUserClass(adapted.getTarget()).getName(), method + "." + name,
@@ -151,7 +168,8 @@ public final class Violations {
                             new Node(name, ElementKind.CROSS_PARAMETER, false, null, null, name)));
         }
 
-        static Throwable read(@Nullable String message, String written, @Nullable Throwable declared) {
+        static Throwable read(@Nullable String message, String written, @Nullable Throwable declared,
+                boolean ofArguments) {
             Set<ConstraintViolation<?>> all = new LinkedHashSet<>();
             for (Violation violation : (Violation[]) Objects
                 .requireNonNull(ValueJson.PLAIN.readLeniently(written, Violation[].class))) {
@@ -163,7 +181,7 @@ public final class Violations {
                 ReflectionUtils.setField(FIELD, declared, Collections.unmodifiableSet(all));
                 return declared;
             }
-            return new ChildConstraintViolationException(message, all);
+            return new ChildConstraintViolationException(message, all, ofArguments);
         }
 
     }

@@ -67,6 +67,7 @@ class BeanValidationClusterTest {
         Throwable thrown = assertViolates(() -> profile.rename("Annabel"), "rename.name");
         assertThat(profile.name()).isEqualTo("Ann");
         assertThat(problemFor(thrown).getStatus()).isEqualTo(400);
+        assertThat(problemFor(thrown).getProperties()).containsEntry("notExecuted", true);
         assertThat(problemFor(thrown).getProperties().get("violations")).asString()
             .contains("path=rename.name", "message=");
     }

@@ -18,7 +18,7 @@ class SuspendClusterTest extends SuspendContract {
 
     @BeforeAll
     static void start() {
-        context = applications.start(Application.class);
+        context = applications.start(Application.class, "processhub.calls.propagate-authentication=true");
     }
 
     @AfterAll

@@ -36,6 +36,36 @@ sealed class Door(val passable: Boolean) {
 
 }
 
+sealed class Either<out L, out R> {
+
+    data class Left<L>(val value: L) : Either<L, Nothing>()
+
+    data class Right<R>(val value: R) : Either<Nothing, R>()
+
+    data class Both<R, L>(val left: L, val right: R) : Either<L, R>()
+
+}
+
+sealed interface Contact {
+
+    @JvmInline
+    value class Phone(val number: String) : Contact
+
+    @JvmInline
+    value class Post(val mail: Mail) : Contact
+
+}
+
+data class Defaults(var n: Int = 1) {
+
+    companion object {
+
+        val INSTANCE = Defaults()
+
+    }
+
+}
+
 data object Marker
 
 class Hidden(count: Int) {
@@ -79,6 +109,13 @@ val samples = listOf(
     case<Side>(Side.ASK),
     case<Door>(Door.Closed),
     case<Door>(Door.Open(1)),
+    case<Either<Mail, Long>>(Either.Left(Mail("a"))),
+    case<Either<Mail, Long>>(Either.Right(1)),
+    case<Either<Mail, Long>>(Either.Both(Mail("a"), 1)),
+    case<Contact>(Contact.Phone("1")),
+    case<Contact>(Contact.Post(Mail("a"))),
+    case<Contact.Phone>(Contact.Phone("1")),
+    case<Defaults>(Defaults(2)),
     case<Marker>(Marker),
     case<Unit>(Unit),
     case<Result<Int>>(Result.success(1)),

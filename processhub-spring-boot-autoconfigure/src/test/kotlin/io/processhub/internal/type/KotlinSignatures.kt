@@ -57,6 +57,8 @@ object KotlinSignatures {
 
         fun pieces(pieces: Pieces?): Pieces?
 
+        fun text(text: Wrapper<String>): String
+
     }
 
     class Echo : Unboxed {
@@ -67,11 +69,14 @@ object KotlinSignatures {
 
         override fun pieces(pieces: Pieces?) = pieces
 
+        override fun text(text: Wrapper<String>) = text.content
+
     }
 
     @JvmStatic
     fun echoes(echo: Unboxed) = Mails(listOf(Mail("a"))).let { echo.mails(it) == it } &&
-        echo.time(5.seconds, UInt.MAX_VALUE) == 5.seconds && echo.pieces(Pieces(1)) == Pieces(1)
+        echo.time(5.seconds, UInt.MAX_VALUE) == 5.seconds && echo.pieces(Pieces(1)) == Pieces(1) &&
+        echo.text(Wrapper("a")) == "a"
 
     /** A later release of methods that took a `String` or a `Long`. */
     interface Changed {

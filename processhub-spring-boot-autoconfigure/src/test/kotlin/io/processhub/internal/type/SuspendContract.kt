@@ -12,16 +12,21 @@ import io.processhub.ProcessHubOperations
 import io.processhub.State
 import io.processhub.internal.json.KotlinValues.Mail
 import io.processhub.internal.json.Mails
+import kotlin.coroutines.CoroutineContext
+import kotlin.coroutines.EmptyCoroutineContext
 import kotlinx.coroutines.CompletableDeferred
+import kotlinx.coroutines.CoroutineName
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.async
+import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.flow.toList
 import kotlinx.coroutines.launch
+import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.runBlocking
 import kotlinx.coroutines.withContext
 import org.assertj.core.api.Assertions.assertThat
@@ -34,10 +39,14 @@ import org.springframework.context.ApplicationContext
 import org.springframework.context.annotation.Bean
 import org.springframework.context.annotation.Import
 import org.springframework.context.event.EventListener
+import org.springframework.core.PropagationContextElement
 import org.springframework.jdbc.core.JdbcTemplate
 import org.springframework.jdbc.support.JdbcTransactionManager
 import org.springframework.scheduling.annotation.EnableScheduling
 import org.springframework.scheduling.annotation.Scheduled
+import org.springframework.security.authentication.TestingAuthenticationToken
+import org.springframework.security.core.context.ReactiveSecurityContextHolder
+import org.springframework.security.core.context.SecurityContextHolder
 import org.springframework.transaction.annotation.EnableTransactionManagement
 import org.springframework.transaction.annotation.Transactional
 import org.springframework.transaction.support.TransactionSynchronizationManager
@@ -84,10 +93,32 @@ abstract class SuspendContract {
     }
 
     @Test
+    fun keyIsRejectedIfItsUserMayBeLost() {
+        val keyed = hub.entity(Tally::class.java, "users", CallOptions.idempotent("k"))
+        // Spring starts a controller's coroutine in this way.
+        fun request(user: String, context: () -> CoroutineContext): Int? {
+            SecurityContextHolder.getContext().authentication = TestingAuthenticationToken(user, "", "USER")
+            try {
+                return mono(Dispatchers.Unconfined + context()) { withContext(Dispatchers.IO) { keyed.add(40, false) } }
+                    .contextCapture()
+                    .block()
+            } finally {
+                SecurityContextHolder.clearContext()
+            }
+        }
+        assertThatThrownBy { request("ada") { EmptyCoroutineContext } }.hasMessageContaining("PropagationContextElement")
+        val webFlux = mono(PropagationContextElement()) { keyed.add(40, false) }
+            .contextWrite(ReactiveSecurityContextHolder.withAuthentication(TestingAuthenticationToken("ada", "")))
+        assertThatThrownBy { webFlux.block() }.hasMessageContaining("WebFlux")
+        assertThat(listOf("ada", "bob", "ada").map { request(it, ::PropagationContextElement) }).containsExactly(40, 80, 40)
+    }
+
+    @Test
     fun valueClassesFlowsAndDefaultMethodsArrive(): Unit = runBlocking {
         val mails = Mails(listOf(Mail("a")))
         val tally = tally("values")
         assertThat(tally.echo(mails, true) == mails && tally.echo(mails, false) == mails).isTrue()
+        assertThat(tally.noNote(true) == Note(null) && tally.noNote(false) == Note(null)).isTrue()
         assertThat(tally.all().toList()).containsExactly(1, 2)
         assertThat(tally.plusOne()).isEqualTo(1)
     }
@@ -111,7 +142,7 @@ abstract class SuspendContract {
     @Test
     fun unrelatedCoroutineSendsWhileACallIsInRunBlocking() {
         tally("unrelated").awaitBackground()
-        await().until { tally("background").value() == 1 }
+        await().until { tally("background").value() == 1 && tally("flushed").value() == 1 }
     }
 
     @Test
@@ -143,13 +174,17 @@ abstract class SuspendContract {
     fun hubScheduledMethodKeepsItsTransaction() {
         await().until { nightlyRuns.isNotEmpty() }
         assertThat(nightlyRuns).containsOnly(true)
+        assertThat(runBlocking { tally("nightly").callNightly() }).`as`("its bean's other functions").isEqualTo("caller")
     }
 
     class Added(val tally: Int, val fail: Boolean)
 
     class Reset
 
-    enum class Nesting { CONTEXT, DISPATCHER, LAMBDA, FUNCTION }
+    @JvmInline
+    value class Note(val text: String?)
+
+    enum class Nesting { CONTEXT, DISPATCHER, LAMBDA }
 
     interface Tally {
 
@@ -168,7 +203,11 @@ abstract class SuspendContract {
 
         suspend fun echo(mails: Mails, suspending: Boolean): Mails
 
+        suspend fun noNote(suspending: Boolean): Note
+
         suspend fun plusOne() = value() + 1
+
+        suspend fun callNightly(): String?
 
         fun all(): Flow<Int>
 
@@ -181,6 +220,7 @@ abstract class SuspendContract {
         private val state: State<Int>,
         private val jdbc: JdbcTemplate,
         private val hub: ProcessHubOperations,
+        private val nightly: Nightly,
     ) : Tally {
 
         @Transactional
@@ -199,7 +239,7 @@ abstract class SuspendContract {
         @Transactional
         override suspend fun elsewhere(send: Boolean) {
             state.orElse(0)
-            changeElsewhere(send)
+            withContext(Dispatchers.IO) { change(send) }
             error("not rejected")
         }
 
@@ -210,12 +250,9 @@ abstract class SuspendContract {
                 Nesting.CONTEXT -> runBlocking { withContext(Dispatchers.IO) { change(send) } }
                 Nesting.DISPATCHER -> runBlocking(Dispatchers.Default) { change(send) }
                 Nesting.LAMBDA -> Runnable { runBlocking { launch(Dispatchers.IO) { change(send) } } }.run()
-                Nesting.FUNCTION -> runBlocking { changeElsewhere(send) }
             }
             error("not rejected")
         }
-
-        private suspend fun changeElsewhere(send: Boolean) = withContext(Dispatchers.IO) { change(send) }
 
         private fun change(send: Boolean) = if (send) addLater("receiver") else state.set(1)
 
@@ -223,13 +260,28 @@ abstract class SuspendContract {
             hub.send(HubMessage.toEntity(Tally::class.java, id) { it.set(1) })
         }
 
-        override fun awaitBackground() = runBlocking { inBackground().await() }
+        override fun awaitBackground() {
+            val blocking = CompletableDeferred<Unit>()
+            val background = CoroutineScope(Dispatchers.IO).async {
+                blocking.await()
+                addLater("background")
+                flush()
+            }
+            runBlocking {
+                blocking.complete(Unit)
+                background.await()
+            }
+        }
 
-        private fun inBackground() = CoroutineScope(Dispatchers.IO).async { addLater("background") }
+        private suspend fun flush() = withContext(Dispatchers.Default) { addLater("flushed") }
 
         override suspend fun echo(mails: Mails, suspending: Boolean) = mails.also { if (suspending) delay(1) }
 
         override fun set(n: Int) = state.set(n)
+
+        override suspend fun noNote(suspending: Boolean) = Note(null).also { if (suspending) delay(1) }
+
+        override suspend fun callNightly() = withContext(CoroutineName("caller")) { nightly.coroutineName() }
 
         override fun all() = flowOf(1, 2)
 
@@ -272,6 +324,8 @@ abstract class SuspendContract {
     }
 
     open class Nightly {
+
+        open suspend fun coroutineName() = currentCoroutineContext()[CoroutineName]?.name
 
         @Transactional
         @HubScheduled(name = "nightly", fixedDelay = "1s")

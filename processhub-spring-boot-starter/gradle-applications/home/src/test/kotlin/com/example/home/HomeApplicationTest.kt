@@ -15,7 +15,12 @@ import org.junit.jupiter.api.Test
 import org.springframework.beans.factory.annotation.Autowired
 import org.springframework.boot.test.context.SpringBootTest
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment
+import org.springframework.boot.test.context.TestConfiguration
 import org.springframework.boot.test.web.server.LocalServerPort
+import org.springframework.context.annotation.Bean
+import org.springframework.http.HttpHeaders
+import org.springframework.security.core.userdetails.User
+import org.springframework.security.core.userdetails.UserDetailsService
 
 /** Runs the examples of the Kotlin guide. */
 @SpringBootTest(webEnvironment = WebEnvironment.RANDOM_PORT)
@@ -46,15 +51,30 @@ class HomeApplicationTest(@Autowired private val hub: ProcessHubOperations, @Loc
     }
 
     @Test
+    fun usersDoNotShareKeysAfterASuspension() {
+        assertThat(listOf("ada", "bob", "ada").map { post("bath/raise-once?key=1", it).body() }).containsExactly("21", "22", "21")
+    }
+
+    @Test
     fun kitCallsSuspendFunctions(): Unit = runBlocking {
         ChildTestKit.entity(ThermostatEntity::class.java, "kitchen").start().use { kit ->
             assertThat(kit.client(Thermostat::class.java).raise(2)).isEqualTo(22)
         }
     }
 
-    private fun post(path: String) = HttpClient.newHttpClient().use {
-        val request = HttpRequest.newBuilder(URI("http://localhost:$port/rooms/$path")).POST(HttpRequest.BodyPublishers.noBody())
+    private fun post(path: String, user: String = "ada") = HttpClient.newHttpClient().use {
+        val request = HttpRequest.newBuilder(URI("http://localhost:$port/rooms/$path"))
+            .header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth(user, "secret", null))
+            .POST(HttpRequest.BodyPublishers.noBody())
         it.send(request.build(), HttpResponse.BodyHandlers.ofString())
+    }
+
+    @TestConfiguration
+    class Users {
+
+        @Bean
+        fun accounts() = UserDetailsService { User(it, "{noop}secret", listOf()) }
+
     }
 
 }
