@@ -27,6 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
+import org.springframework.beans.BeanUtils;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
@@ -138,6 +140,17 @@ class ReleasedTest {
             .isSubsetOf(current);
         assertThat(Files.readAllLines(LISTS.resolve("properties-" + release + ".txt"))).isNotEmpty()
             .isSubsetOf(settings());
+    }
+
+    /** A new component would break record patterns, even if the old constructor stays. */
+    @Test
+    void recordsHaveNoNewComponents() throws IOException {
+        assertThat(releasedClasses().stream()
+            .map(ReleasedTest::type)
+            .filter(Class::isRecord)
+            .map((type) -> type.getName() + " :: " + BeanUtils.getResolvableConstructor(type).toGenericString())
+            .filter((constructor) -> !isInternal(constructor))
+            .map(ReleasedTest::normalize)).isNotEmpty().isSubsetOf(releasedMembers());
     }
 
     /** A new abstract method would break existing implementations in applications. */
