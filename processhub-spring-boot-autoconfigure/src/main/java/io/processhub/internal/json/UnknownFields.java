@@ -2,6 +2,7 @@ package io.processhub.internal.json;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -43,6 +44,11 @@ final class UnknownFields {
      * The objects of the next state whose counterparts in the known form have been found.
      */
     private final IdentityHashMap<JsonNode, JsonNode> counterparts = new IdentityHashMap<>();
+
+    /**
+     * The objects that another seems to have replaced, but that may have changed into it.
+     */
+    private final IdentityHashMap<JsonNode, JsonNode> predecessors = new IdentityHashMap<>();
 
     /** Applied last, because the objects are compared until then. */
     private final List<Runnable> copies = new ArrayList<>();
@@ -149,8 +155,21 @@ final class UnknownFields {
                 throw new IllegalStateException(AMBIGUOUS);
             }
         }
+        requireCertainReplacements();
         requireIdentifiersInPlace(next);
         this.copies.forEach(Runnable::run);
+    }
+
+    /** An object has certainly been replaced only if it has moved elsewhere itself. */
+    private void requireCertainReplacements() {
+        Set<JsonNode> survivors = Collections.newSetFromMap(new IdentityHashMap<>());
+        survivors.addAll(this.counterparts.values());
+        this.predecessors.forEach((after, before) -> {
+            JsonNode source = this.counterparts.get(after);
+            if (source != null && !survivors.contains(before) && !valuesOf(source).equals(valuesOf(before))) {
+                throw new IllegalStateException("a change could also be a move");
+            }
+        });
     }
 
     /**
@@ -160,10 +179,17 @@ final class UnknownFields {
      */
     private void requireIdentifiersInPlace(JsonNode next) {
         Map<Map.Entry<String, JsonNode>, List<JsonNode>> nextOwners = JsonTrees.byIdentifier(next);
+        Set<JsonNode> withSameId = Collections.newSetFromMap(new IdentityHashMap<>());
+        this.counterparts.forEach((after, before) -> {
+            if (before.hasNonNull("id") && before.get("id").equals(after.get("id"))) {
+                withSameId.add(before);
+            }
+        });
         JsonTrees.byIdentifier(this.known).forEach((identifier, owners) -> {
             JsonNode owner = owners.getFirst();
             List<JsonNode> heirs = nextOwners.getOrDefault(identifier, List.of());
-            if (owners.size() == 1 && heirs.stream().noneMatch((heir) -> this.counterparts.get(heir) == owner)
+            if (owners.size() == 1 && !withSameId.contains(owner)
+                    && heirs.stream().noneMatch((heir) -> this.counterparts.get(heir) == owner)
                     && heirs.stream()
                         .anyMatch((heir) -> JsonTrees.isAlike(owner, heir)
                                 && !valuesOf(owner).equals(valuesOf(this.counterparts.getOrDefault(heir, heir))))) {
@@ -228,6 +254,9 @@ final class UnknownFields {
             matchElements(before, after);
         }
         else {
+            if (before.isObject() && JsonTrees.isAlike(before, after) && before.path("id").equals(after.path("id"))) {
+                this.predecessors.put(after, before);
+            }
             this.removed.add(before);
             this.added.add(after);
         }

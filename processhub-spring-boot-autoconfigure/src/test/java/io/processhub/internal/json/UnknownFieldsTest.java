@@ -42,7 +42,6 @@ class UnknownFieldsTest {
             {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2},{v:3},{v:1}]} | {list:[{v:2,x:2},{v:3},{v:1,x:1}]}
             {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2}]}            | {list:[{v:2,x:2}]}
             {list:[{v:1,x:1},{v:1,x:2}]}       | {list:[{v:1},{v:1}]}      | {list:[{v:1,x:1},{v:1,x:2}]}
-            {one:{v:1,x:1},list:[{v:2,x:2}]}   | {one:{v:2},list:[]}       | {one:{v:2,x:2},list:[]}
             {one:{v:1,x:1}}                    | {one:{v:2},map:{a:{v:1}}} | {one:{v:2},map:{a:{v:1,x:1}}}
             {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{a:{v:2},b:{v:1}}}   | {map:{a:{v:2,x:2},b:{v:1,x:1}}}
             {map:{a:{v:1,x:1},b:{v:2,x:1}}}    | {map:{a:{v:2},b:{v:2}}}   | {map:{a:{v:2,x:1},b:{v:2,x:1}}}
@@ -68,6 +67,8 @@ class UnknownFieldsTest {
             {map:{a:{v:1,x:1},b:{v:1,x:2}}} | {one:{v:1}}             | several equal objects
             {one:{v:1,x:1}}              | {list:[{v:1},{v:1}]} | several equal objects
             {one:{v:1,x:1},list:[{v:1,x:2}]} | {one:{v:1},list:[]} | several equal objects
+            {one:{v:1,x:1},list:[{v:2,x:2}]} | {one:{v:2},list:[]} | could also be a move
+            {map:{a:{v:1,x:null},b:{v:2,x:2}}} | {map:{b:{v:1}}}   | could also be a move
             {one:{x:1}}                  | {n:1}          | may have been renamed
             {list:[{v:1,x:1},{x:2}]}     | {n:1}          | may have been renamed
             """)
@@ -128,6 +129,17 @@ class UnknownFieldsTest {
             .hasMessageContaining("both moved and changed");
         assertThat(write("{'current':" + a + ",'done':[]}", new Tasks(new Task("a", 1), List.of(new Task("b", 0)))))
             .contains("{\"id\":\"a\",\"n\":1,\"x\":1}");
+    }
+
+    @Test
+    void anIdIdentifiesItsObject() {
+        assertThat(write("{'current':{'id':'a','n':0,'x':1},'done':[{'id':'b','n':0,'x':2}]}",
+                new Tasks(new Task("b", 0), List.of())))
+            .contains("\"x\":2");
+        assertThat(write("{'all':{'a':{'id':1,'status':'OPEN','x':1}}}",
+                new Tickets(Map.of("a", new Ticket(1, "SHUT"), "b", new Ticket(2, "OPEN")))))
+            .containsOnlyOnce("\"x\"")
+            .contains("\"SHUT\",\"x\":1");
     }
 
     @Test
@@ -219,6 +231,12 @@ class UnknownFieldsTest {
     }
 
     record Phases(List<Phase> all) {
+    }
+
+    record Ticket(int id, String status) {
+    }
+
+    record Tickets(Map<String, Ticket> all) {
     }
 
     record Temperature(double degrees) {
