@@ -23,6 +23,7 @@ import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.Suggestion;
 import io.processhub.internal.source.ChildSources;
@@ -32,12 +33,14 @@ import io.processhub.internal.type.Violations;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.beans.factory.BeanRegistrar;
 import org.springframework.beans.factory.BeanRegistry;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.web.context.reactive.ConfigurableReactiveWebEnvironment;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotation;
@@ -55,6 +58,10 @@ public final class HubRegistrar implements BeanRegistrar {
     /** The property that names the hub to inject where there is no qualifier. */
     static final String PRIMARY = "processhub.primary";
 
+    private static final Logger log = EscapingLogger.of(HubRegistrar.class);
+
+    private static final String AUTHENTICATION = "processhub.calls.propagate-authentication";
+
     private static final String JDBC = "org.springframework.jdbc.core.JdbcTemplate";
 
     @Override
@@ -70,6 +77,13 @@ public final class HubRegistrar implements BeanRegistrar {
                 registry.registerBean("processHubViolationProblemDetails", ViolationProblemDetails.class,
                         (spec) -> spec.supplier((_) -> new ViolationProblemDetails()));
             }
+        }
+        if (environment instanceof ConfigurableReactiveWebEnvironment
+                && environment.getProperty(AUTHENTICATION, "").equalsIgnoreCase("true")) {
+            log.warn(
+                    "{} reads the SecurityContextHolder, which is empty on WebFlux unless the application fills it. Calls"
+                            + " then have no user, so all users share their idempotency keys. Include the user in each key.",
+                    AUTHENTICATION);
         }
         List<String> names = HubNames.of(environment);
         if (names.isEmpty()) {

@@ -2,8 +2,10 @@ package io.processhub.internal.autoconfigure;
 
 import java.util.Comparator;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import io.processhub.ChildCallException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.type.Violations.ChildConstraintViolationException;
@@ -30,7 +32,7 @@ final class ViolationProblemDetails {
     @ExceptionHandler
     ProblemDetail violated(ChildConstraintViolationException ex) {
         // A suppressed exception reports that the call has committed a part of its work.
-        if (ex.getSuppressed().length > 0
+        if (Stream.of(ex.getSuppressed()).anyMatch(ChildCallException.class::isInstance)
                 || ex.getConstraintViolations().stream().anyMatch(ViolationProblemDetails::isOfReturnValue)) {
             HttpStatus status = HttpStatus.INTERNAL_SERVER_ERROR;
             this.failures.warn(status, "Responding with status {}: {}", status.value(), ex.getMessage());

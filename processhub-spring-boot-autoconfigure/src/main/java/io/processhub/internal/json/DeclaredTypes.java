@@ -1,5 +1,6 @@
 package io.processhub.internal.json;
 
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Type;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -61,8 +62,7 @@ public final class DeclaredTypes {
         Class<?> raw = type.resolve(Object.class);
         if (raw.isArray()) {
             Type component = of(type.getComponentType(), depth + 1);
-            return (component instanceof Class<?>) ? raw
-                    : ResolvableType.forArrayComponent(ResolvableType.forType(component)).getType();
+            return (component instanceof Class<?>) ? raw : new GenericArray(component);
         }
         ResolvableType[] generics = type.getGenerics();
         if (generics.length == 0 || generics.length != raw.getTypeParameters().length || depth >= MAX_DEPTH) {
@@ -74,6 +74,16 @@ public final class DeclaredTypes {
                         .map((generic) -> ResolvableType.forType(of(generic, depth + 1)))
                         .toArray(ResolvableType[]::new))
             .getType();
+    }
+
+    /** Spring's own type for an array omits the type arguments of its elements. */
+    private record GenericArray(Type getGenericComponentType) implements GenericArrayType {
+
+        @Override
+        public String toString() {
+            return this.getGenericComponentType.getTypeName() + "[]";
+        }
+
     }
 
 }

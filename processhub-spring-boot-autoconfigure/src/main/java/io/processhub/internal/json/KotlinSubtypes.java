@@ -1,13 +1,15 @@
 package io.processhub.internal.json;
 
 import java.util.Collection;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import kotlin.jvm.JvmClassMappingKt;
 import kotlin.reflect.KClass;
+import kotlin.reflect.KClassifier;
+import kotlin.reflect.KType;
 import kotlin.reflect.KTypeParameter;
-import kotlin.reflect.KTypeProjection;
 import kotlin.reflect.full.KClasses;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DatabindContext;
@@ -16,8 +18,6 @@ import tools.jackson.databind.jsontype.NamedType;
 import tools.jackson.databind.jsontype.PolymorphicTypeValidator;
 import tools.jackson.databind.jsontype.TypeIdResolver;
 import tools.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
-
-import org.springframework.core.ResolvableType;
 
 /**
  * Derives the type arguments of a generic sealed type's subtypes from Kotlin's metadata.
@@ -32,32 +32,36 @@ final class KotlinSubtypes extends StdTypeResolverBuilder {
         return new Resolver(super.idResolver(context, base, validator, subtypes, writing, reading), base);
     }
 
+    /**
+     * Return the subtype unchanged if an argument is unknown, so that Jackson rejects it.
+     */
     private static JavaType specialize(DatabindContext context, JavaType base, JavaType subtype) {
         KClass<?> type = JvmClassMappingKt.getKotlinClass(subtype.getRawClass());
-        List<KTypeProjection> arguments = KClasses.getAllSupertypes(type)
+        Map<KClassifier, JavaType> arguments = new HashMap<>();
+        KClasses.getAllSupertypes(type)
             .stream()
             .filter((one) -> JvmClassMappingKt.getKotlinClass(base.getRawClass()).equals(one.getClassifier()))
-            .flatMap((one) -> one.getArguments().stream())
-            .toList();
-        return context.getTypeFactory()
-            .constructParametricType(subtype.getRawClass(),
-                    type.getTypeParameters()
-                        .stream()
-                        .map((parameter) -> base.containedTypeOrUnknown(indexOf(parameter, arguments)))
-                        .toArray(JavaType[]::new));
+            .forEach((one) -> bind(one, base, arguments));
+        return !arguments.keySet().containsAll(type.getTypeParameters()) ? subtype
+                : context.getTypeFactory()
+                    .constructParametricType(subtype.getRawClass(),
+                            type.getTypeParameters().stream().map(arguments::get).toArray(JavaType[]::new));
     }
 
-    private static int indexOf(KTypeParameter parameter, List<KTypeProjection> arguments) {
-        return arguments.stream()
-            .map((argument) -> argument.getType() != null && parameter.equals(argument.getType().getClassifier()))
-            .toList()
-            .indexOf(true);
-    }
-
-    /** Return whether a generic class omits the type arguments of a supertype. */
-    private static boolean extendsRawType(JavaType base, Class<?> type) {
-        return type.getTypeParameters().length > 0
-                && ResolvableType.forClass(type).as(base.getRawClass()).getType() instanceof Class<?>;
+    private static void bind(@Nullable KType declared, @Nullable JavaType actual,
+            Map<KClassifier, JavaType> arguments) {
+        if (declared == null || actual == null) {
+            return;
+        }
+        if (declared.getClassifier() instanceof KTypeParameter parameter) {
+            arguments.put(parameter, actual);
+        }
+        // Kotlin's variance allows a declaration of a supertype, with other parameters.
+        if (declared.getArguments().size() == actual.containedTypeCount()) {
+            for (int i = 0; i < actual.containedTypeCount(); i++) {
+                bind(declared.getArguments().get(i).getType(), actual.containedType(i), arguments);
+            }
+        }
     }
 
     private record Resolver(TypeIdResolver names, JavaType base) implements TypeIdResolver {
@@ -65,7 +69,7 @@ final class KotlinSubtypes extends StdTypeResolverBuilder {
         @Override
         public @Nullable JavaType typeFromId(DatabindContext context, String id) {
             JavaType type = this.names.typeFromId(context, id);
-            return (type != null && extendsRawType(this.base, type.getRawClass()))
+            return (type != null && KotlinTypes.extendsRawType(this.base.getRawClass(), type.getRawClass()))
                     ? specialize(context, this.base, type) : type;
         }
 

@@ -91,7 +91,8 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
         List<Class<?>> found = !needsTypeId(type) ? List.of()
                 : kinds(type)
                     .filter((kind) -> kind.isEnum() && Arrays.stream(kind.getEnumConstants())
-                        .anyMatch((constant) -> ((Enum<?>) constant).name().equals(name)))
+                        .anyMatch((constant) -> ((Enum<?>) constant).name().equals(name)
+                                || constant.toString().equals(name)))
                     .distinct()
                     .toList();
         return (found.size() == 1) ? found.getFirst() : null;

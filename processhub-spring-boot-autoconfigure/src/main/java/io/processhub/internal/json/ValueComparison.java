@@ -89,6 +89,9 @@ final class ValueComparison {
         if (saved == copy) {
             return null;
         }
+        if (copy == null && saved != null && KotlinDetector.isInlineClass(saved.getClass())) {
+            return new Difference("", KotlinTypes.NULL_CONTENT);
+        }
         if (saved == null || copy == null) {
             return check(Optional.empty().equals(copy) || copy instanceof NullNode);
         }

@@ -227,8 +227,11 @@ public final class ValueJson {
         }
         try {
             return this.check.findLoss(value, json.get(), (current) -> text(format, current, declared),
-                    (text) -> this.stored.readValue(text, type(type)), (part) -> (part == value) ? null
-                            : findLoss(format, part, Object.class, () -> text(format, part, Object.class)));
+                    (text) -> this.stored.readValue(text, type(type)),
+                    (part) -> (part == value) ? null
+                            : KotlinTypes.lacksArguments(declared)
+                                    ? new ValueComparison.Difference("", KotlinTypes.NOTHING)
+                                    : findLoss(format, part, Object.class, () -> text(format, part, Object.class)));
         }
         catch (JacksonException ex) {
             // The receiver may declare another type, and reports JSON that it cannot

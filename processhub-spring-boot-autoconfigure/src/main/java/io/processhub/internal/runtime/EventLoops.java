@@ -33,8 +33,8 @@ public final class EventLoops {
         if (NON_BLOCKING != null && NON_BLOCKING.isInstance(Thread.currentThread())
                 && reported.add(api.getName() + "." + method)) {
             log.warn(
-                    "{}.{} blocks the non-blocking thread {}, which delays unrelated requests. Run it on Schedulers.boundedElastic(),"
-                            + " or declare a child's method to return Mono. This warning is logged once for each method.",
+                    "{}.{} blocks the non-blocking thread {}, which delays unrelated requests. Run it on Schedulers.boundedElastic()"
+                            + " or Dispatchers.IO, or declare a child's method to return Mono or to suspend. This warning is logged once for each method.",
                     api.getSimpleName(), method, Thread.currentThread().getName(),
                     new IllegalStateException("Location of the blocking call"));
         }

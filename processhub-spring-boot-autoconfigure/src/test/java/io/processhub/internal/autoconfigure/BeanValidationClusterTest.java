@@ -24,6 +24,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import reactor.core.publisher.Mono;
 
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.annotation.Bean;
@@ -70,6 +71,8 @@ class BeanValidationClusterTest {
         assertThat(problemFor(thrown).getProperties()).containsEntry("notExecuted", true);
         assertThat(problemFor(thrown).getProperties().get("violations")).asString()
             .contains("path=rename.name", "message=");
+        // Reactor adds suppressed exceptions of its own.
+        assertThat(problemFor(catchThrowable(Mono.error(thrown)::block)).getStatus()).isEqualTo(400);
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.core.ResolvableType;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Sends each Kotlin type, alone and nested, as a state, an argument, a reply and a
@@ -42,6 +43,15 @@ class KotlinTypesTest {
         this.softly.assertAll();
     }
 
+    /** This is how the JVM declares {@code Either<Nothing, Mail>}. */
+    @Test
+    void valueThatNothingLeavesUntypedIsRejected() {
+        Type type = DeclaredTypes.of(ResolvableType.forClass(Either.class));
+        assertThat(JSON.read(JSON.write(new Either.Right<>("a"), type), type)).isEqualTo(new Either.Right<>("a"));
+        assertThatThrownBy(() -> JSON.write(new Either.Right<>(KotlinValues.DATA_CLASS), type))
+            .hasMessageContaining("Nothing");
+    }
+
     private static Stream<Sample> nestings(Sample sample) {
         ResolvableType type = ResolvableType.forType(sample.getType());
         Object value = sample.getValue();
@@ -54,7 +64,7 @@ class KotlinTypesTest {
     }
 
     private void check(Sample sample) {
-        Type type = sample.getType();
+        Type type = DeclaredTypes.of(ResolvableType.forType(sample.getType()));
         Type[] types = { type };
         Object[] values = { sample.getValue() };
         if (values[0] != null) {
@@ -96,7 +106,7 @@ class KotlinTypesTest {
                 map.entrySet().stream().map((one) -> Map.entry(one.getKey(), comparable(one.getValue()))).toList();
             case Sequence<?> sequence -> SequencesKt.toList(sequence);
             case byte[] bytes -> Arrays.toString(bytes);
-            case Object[] array -> Arrays.toString(array);
+            case Object[] array -> Arrays.asList(array);
             case Regex regex -> List.of(regex.getPattern(), regex.getOptions());
             default -> value;
         };

@@ -42,6 +42,8 @@ sealed class Either<out L, out R> {
 
     data class Right<R>(val value: R) : Either<Nothing, R>()
 
+    data class Many<E>(val all: List<E>) : Either<List<E>, Nothing>()
+
     data class Both<R, L>(val left: L, val right: R) : Either<L, R>()
 
 }
@@ -53,6 +55,14 @@ sealed interface Contact {
 
     @JvmInline
     value class Post(val mail: Mail) : Contact
+
+}
+
+enum class Channel : Contact {
+
+    RADIO {
+        override fun toString() = "radio"
+    },
 
 }
 
@@ -112,6 +122,13 @@ val samples = listOf(
     case<Either<Mail, Long>>(Either.Left(Mail("a"))),
     case<Either<Mail, Long>>(Either.Right(1)),
     case<Either<Mail, Long>>(Either.Both(Mail("a"), 1)),
+    case<Either<List<Mail>, Long>>(Either.Many(listOf(Mail("a")))),
+    case<Either<Door, Long>>(Either.Left(Door.Open(1))),
+    case<Either<Long, Either<Long, Contact>>>(Either.Right(Either.Right(Contact.Phone("1")))),
+    case<Either<Long, Map<Isin, List<Door>>>>(Either.Right(mapOf(Isin("a") to listOf(Door.Closed)))),
+    case<Either<List<Door>, Long>>(Either.Many(listOf(Door.Closed))),
+    case<Array<Pair<Mail, Long>>>(arrayOf(Mail("a") to 1)),
+    case<Contact>(Channel.RADIO),
     case<Contact>(Contact.Phone("1")),
     case<Contact>(Contact.Post(Mail("a"))),
     case<Contact.Phone>(Contact.Phone("1")),
