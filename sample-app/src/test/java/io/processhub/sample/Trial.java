@@ -25,6 +25,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 final class Trial {
 
+    /** The members' heartbeat timeout, and the interval at which they check it. */
+    private static final Duration SILENCE_DETECTION = Duration.ofSeconds(6);
+
     /** Maximum time to wait for the cluster to recover. */
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
 
@@ -204,9 +207,10 @@ final class Trial {
     void assertRejected(List<Integer> ages) {
         if (this.cluster.needsQuorum()) {
             String monitor = this.cluster.monitors.iterator().next();
-            // With the preset, requests wait until the member learns of its eviction.
-            Duration eviction = this.cluster.usesPreset()
-                    ? FaultSuite.PRESET_TAKEOVER.minusNanos(System.nanoTime() - this.faultStart) : Duration.ZERO;
+            // Requests wait until the member learns of its eviction. That can follow the
+            // takeover if only the other members' connections have been closed.
+            Duration eviction = (this.cluster.usesPreset() ? FaultSuite.PRESET_TAKEOVER : SILENCE_DETECTION)
+                .minusNanos(System.nanoTime() - this.faultStart);
             Duration timeout = NoQuorumAssertions.AT_MOST.plus(eviction.isPositive() ? eviction : Duration.ZERO);
             places(ages).forEach((place) -> await(timeout)
                 .until(() -> this.cluster.node(place).api().get("/actuator/health").status() == 503));
