@@ -1,6 +1,7 @@
 package io.processhub.internal.simulation;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -84,9 +85,14 @@ final class ArbiterScenarios {
             .arbiter()
             .depose(kind, zone.stream().collect(Collectors.toMap((node) -> node, (_) -> Duration.ofSeconds(40))));
         stage.simulation().sides().split(zone, 5, 12_000);
+        Instant split = stage.simulation().scheduler().now();
         stage.awaitActive(key, stage.a());
-        stage.advance(15_000);
+        int takeover = (int) Duration.between(split, stage.simulation().scheduler().now()).toMillis();
+        // The lease, its grace period of 15 s, and the interval at which both are
+        // checked.
+        stage.advance(Math.max(0, 17_000 - takeover));
         assertThat(zone).noneMatch((node) -> node.quorum().held());
+        stage.advance(takeover);
         stage.simulation().sides().heal();
         stage.advance(40_000);
         assertThat(stage.simulation().alive())
