@@ -91,8 +91,11 @@ final class ArbiterScenarios {
         // The lease, its grace period of 15 s, and the interval at which both are
         // checked.
         stage.advance(Math.max(0, 17_000 - takeover));
-        assertThat(zone).noneMatch((node) -> node.quorum().held());
+        boolean held = zone.stream().anyMatch((node) -> node.quorum().held());
+        // A child that runs twice is the more important failure, so wait for that first.
         stage.advance(takeover);
+        assertThat(held).as("a quorum 17 s after the partition").isFalse();
+        assertThat(zone).noneMatch((node) -> node.quorum().held());
         stage.simulation().sides().heal();
         stage.advance(40_000);
         assertThat(stage.simulation().alive())
