@@ -43,6 +43,7 @@ class UpstreamClusterTest {
         attempts.clear();
     }
 
+    @Tag("extended")
     @Test
     void childThatFailsSlowlyBacksOffAndIsListedInHealth() {
         backsOff(1500, "processhub.restart.within=1s");

@@ -203,6 +203,7 @@ class RunningWorkClusterTest {
         assertThat(finished).isEmpty();
     }
 
+    @Tag("extended")
     @Test
     void aShutdownMovesIdleChildrenAtOnceAndInterruptsWorkWithinItsTimeout() {
         ProcessHubTemplate leaving = this.cluster.startHub(Jobs.class, "processhub.shutdown-timeout=5s");
@@ -241,6 +242,7 @@ class RunningWorkClusterTest {
         await().until(() -> finished.contains("message"));
     }
 
+    @Tag("extended")
     @Test
     void anEntityIsNotPassivatedBeforeItsFutureCompletes() {
         ProcessHubTemplate hub = this.cluster.startHub(Jobs.class);

@@ -33,6 +33,7 @@ import io.processhub.internal.protocol.LimitMessage.TurnState;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.support.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -280,6 +281,7 @@ class FairQueueTest {
             .isBetween(0, receivers + 10);
     }
 
+    @Tag("extended")
     @Test
     void aFullQueueHasRoomForTheNewReceiversOfAnotherGroup() {
         World world = new World(new Allowance(1, 0));

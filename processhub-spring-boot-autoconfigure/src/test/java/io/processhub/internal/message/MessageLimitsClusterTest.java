@@ -135,6 +135,7 @@ class MessageLimitsClusterTest {
         assertThat(this.partner.rejected).hasValueLessThanOrEqualTo(10);
     }
 
+    @Tag("extended")
     @Test
     void waitingBehindALimitOfOneCountsNoAttemptAndIsVisible() {
         String[] one = { RECEIVERS + "invoice.max-concurrent=1", RECEIVERS + "invoice.max-attempts=1" };
@@ -190,6 +191,7 @@ class MessageLimitsClusterTest {
             .matches((refund) -> refund.retryAt() - begin >= Duration.ofHours(1).toMillis());
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             invoice.max-concurrent=0;                             1 to 10000
