@@ -181,17 +181,17 @@ final class UnknownFields {
         Map<Map.Entry<String, JsonNode>, List<JsonNode>> nextOwners = JsonTrees.byIdentifier(next);
         Set<JsonNode> withSameId = Collections.newSetFromMap(new IdentityHashMap<>());
         this.counterparts.forEach((after, before) -> {
-            if (before.hasNonNull("id") && before.get("id").equals(after.get("id"))) {
+            if (before.hasNonNull("id") && hasSameId(before, after)) {
                 withSameId.add(before);
             }
         });
         JsonTrees.byIdentifier(this.known).forEach((identifier, owners) -> {
             JsonNode owner = owners.getFirst();
             List<JsonNode> heirs = nextOwners.getOrDefault(identifier, List.of());
-            if (owners.size() == 1 && !withSameId.contains(owner)
-                    && heirs.stream().noneMatch((heir) -> this.counterparts.get(heir) == owner)
+            if (owners.size() == 1 && heirs.stream().noneMatch((heir) -> this.counterparts.get(heir) == owner)
                     && heirs.stream()
                         .anyMatch((heir) -> JsonTrees.isAlike(owner, heir)
+                                && (!withSameId.contains(owner) || hasSameId(owner, heir))
                                 && !valuesOf(owner).equals(valuesOf(this.counterparts.getOrDefault(heir, heir))))) {
                 throw new IllegalStateException("an object seems to have been both moved and changed");
             }
@@ -254,12 +254,21 @@ final class UnknownFields {
             matchElements(before, after);
         }
         else {
-            if (before.isObject() && JsonTrees.isAlike(before, after) && before.path("id").equals(after.path("id"))) {
-                this.predecessors.put(after, before);
-            }
+            addPredecessors(before, after);
             this.removed.add(before);
             this.added.add(after);
         }
+    }
+
+    private void addPredecessors(JsonNode before, JsonNode after) {
+        if (before.isObject() && after.isObject() && JsonTrees.isAlike(before, after) && hasSameId(before, after)) {
+            this.predecessors.put(after, before);
+            before.forEachEntry((name, value) -> addPredecessors(value, after.path(name)));
+        }
+    }
+
+    private static boolean hasSameId(JsonNode one, JsonNode other) {
+        return one.path("id").equals(other.path("id"));
     }
 
     private void matchElements(JsonNode before, JsonNode after) {

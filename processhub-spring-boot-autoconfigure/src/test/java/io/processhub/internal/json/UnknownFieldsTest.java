@@ -132,6 +132,23 @@ class UnknownFieldsTest {
     }
 
     @Test
+    void nestedChangeThatCouldBeAMoveIsRejected() {
+        String stored = "{'all':{'a':{'item':{'v':0,'x':1}},'b':{'item':{'v':2,'x':2}}}}";
+        assertThatThrownBy(() -> write(stored, new Slots(Map.of("a", new Slot(new Item(2))))))
+            .hasMessageContaining("could also be a move");
+        assertThat(write(stored, new Slots(Map.of("a", new Slot(new Item(1)))))).contains("{\"v\":1,\"x\":1}");
+        assertThat(write(stored, new Slots(Map.of("a", new Slot(new Item(2)), "b", new Slot(new Item(0))))))
+            .contains("{\"v\":2,\"x\":2}", "{\"v\":0,\"x\":1}");
+    }
+
+    @Test
+    void sharedIdDoesNotIdentifyAnObject() {
+        assertThatThrownBy(() -> write("{'all':{'a':{'id':0,'title':'first','n':0,'x':1}}}",
+                new Drafts(Map.of("a", new Draft(0, "second", 0), "b", new Draft(0, "first", 1)))))
+            .hasMessageContaining("both moved and changed");
+    }
+
+    @Test
     void anIdIdentifiesItsObject() {
         assertThat(write("{'current':{'id':'a','n':0,'x':1},'done':[{'id':'b','n':0,'x':2}]}",
                 new Tasks(new Task("b", 0), List.of())))
@@ -237,6 +254,18 @@ class UnknownFieldsTest {
     }
 
     record Tickets(Map<String, Ticket> all) {
+    }
+
+    record Draft(int id, String title, int n) {
+    }
+
+    record Drafts(Map<String, Draft> all) {
+    }
+
+    record Slot(Item item) {
+    }
+
+    record Slots(Map<String, Slot> all) {
     }
 
     record Temperature(double degrees) {
