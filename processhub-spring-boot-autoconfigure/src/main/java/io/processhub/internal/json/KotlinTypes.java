@@ -6,9 +6,6 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -29,12 +26,10 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.jsontype.TypeSerializer;
-import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.std.DelegatingSerializer;
 
 import org.springframework.core.KotlinDetector;
-import org.springframework.core.ResolvableType;
 import org.springframework.util.ReflectionUtils;
 
 /** Corrects or rejects the Kotlin types that Jackson's Kotlin module would change. */
@@ -46,20 +41,24 @@ final class KotlinTypes {
     static final String SEALED_CLASS = "Declare its actual type, or use a sealed class. In place of"
             + " a Flow, a Lazy or a function, use a List or the computed value";
 
-    private KotlinTypes() {
-    }
-
     static final String NULL_CONTENT = "would be read back as null, because a value class is written as its content."
             + " Use a data class";
 
     static final String NOTHING = "has no declared type. If one type argument is Nothing, the JVM omits all of them."
             + " Declare actual types for all arguments of the sealed class";
 
-    /** Return whether a sealed type has several arguments, none of which is known. */
-    static boolean lacksArguments(Type type) {
+    private KotlinTypes() {
+    }
+
+    /**
+     * Return whether a part of a value loses its class because the value's sealed type
+     * has several arguments, none of which is known. {@code Unit} has nothing to lose.
+     */
+    static boolean lacksArguments(Type type, Object part) {
         return type instanceof ParameterizedType generic && generic.getRawType() instanceof Class<?> raw
                 && raw.isSealed() && raw.getTypeParameters().length > 1 && KotlinDetector.isKotlinType(raw)
-                && Stream.of(generic.getActualTypeArguments()).allMatch(Object.class::equals);
+                && Stream.of(generic.getActualTypeArguments()).allMatch(Object.class::equals)
+                && !part.getClass().getName().equals("kotlin.Unit");
     }
 
     /** Return the advice in the language of a class. */
@@ -79,32 +78,9 @@ final class KotlinTypes {
                     .allMatch((one) -> one.getParameterCount() == 0 && Modifier.isPrivate(one.getModifiers()));
     }
 
-    /** Return whether a generic class omits the type arguments of a generic supertype. */
-    static boolean extendsRawType(Class<?> base, Class<?> type) {
-        return type.getTypeParameters().length > 0 && base.getTypeParameters().length > 0
-                && ResolvableType.forClass(type).as(base).getType() instanceof Class<?>;
-    }
-
     static final class Writing extends ValueSerializerModifier {
 
         private static final long serialVersionUID = 1L;
-
-        @Override
-        public List<BeanPropertyWriter> changeProperties(SerializationConfig config,
-                BeanDescription.Supplier description, List<BeanPropertyWriter> properties) {
-            Class<?> type = description.getBeanClass();
-            Class<?> base = KotlinDetector.isKotlinType(type) ? SealedTypeIntrospector.base(type) : null;
-            if (base != null && extendsRawType(base, type)) {
-                properties.stream()
-                    .filter((property) -> !property.hasSerializer() && isUntyped(property.getType()))
-                    .forEach((property) -> property.assignSerializer(new TypeIdSerializer()));
-            }
-            return properties;
-        }
-
-        private static boolean isUntyped(JavaType type) {
-            return type.isJavaLangObject() || type.isContainerType() && isUntyped(type.getContentType());
-        }
 
         @Override
         public ValueSerializer<?> modifySerializer(SerializationConfig config, BeanDescription.Supplier description,
@@ -171,40 +147,6 @@ final class KotlinTypes {
             WritableTypeId id = types.writeTypePrefix(generator, context, types.typeId(value, JsonToken.VALUE_STRING));
             serialize(value, generator, context);
             types.writeTypeSuffix(generator, context, id);
-        }
-
-    }
-
-    /**
-     * Writes the type IDs of sealed values whose declared type Jackson does not know, but
-     * which {@link KotlinSubtypes} reads as their sealed type.
-     */
-    private static final class TypeIdSerializer extends ValueSerializer<Object> {
-
-        @Override
-        public void serialize(@Nullable Object value, JsonGenerator generator, SerializationContext context) {
-            Class<?> base = (value != null) ? SealedTypeIntrospector.base(value.getClass()) : null;
-            if (value != null && base != null) {
-                context.findValueSerializer(value.getClass())
-                    .serializeWithType(value, generator, context,
-                            context.findTypeSerializer(context.constructType(base)));
-            }
-            else if (value instanceof Collection<?> all && SealedTypeIntrospector.containsTypeIds(all)) {
-                generator.writeStartArray();
-                all.forEach((element) -> serialize(element, generator, context));
-                generator.writeEndArray();
-            }
-            else if (value instanceof Map<?, ?> map && SealedTypeIntrospector.containsTypeIds(map.values())) {
-                generator.writeStartObject();
-                map.forEach((key, element) -> {
-                    context.findKeySerializer(key.getClass(), null).serialize(key, generator, context);
-                    serialize(element, generator, context);
-                });
-                generator.writeEndObject();
-            }
-            else {
-                context.writeValue(generator, value);
-            }
         }
 
     }

@@ -2,15 +2,19 @@ package io.processhub.internal.json;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
@@ -21,8 +25,8 @@ import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
 import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 
-import org.springframework.core.KotlinDetector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Adds a type ID to the JSON of sealed types without requiring annotations, which is
@@ -84,18 +88,37 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     }
 
     /**
+     * Return whether a constant that is declared as a sealed type needs a type ID,
+     * because its JSON text is not a name that identifies its enum.
+     */
+    static boolean needsTypeId(Class<?> type, Enum<?> constant, String text) {
+        return needsTypeId(type) && !(constant.name().equals(text) && ofConstant(type, text) != null);
+    }
+
+    /**
      * Return the enum among a sealed type's subtypes that has a constant with this name,
-     * or {@code null} unless exactly one enum does.
+     * or else with this JSON text, or {@code null} unless exactly one enum does.
      */
     static @Nullable Class<?> ofConstant(Class<?> type, @Nullable String name) {
-        List<Class<?>> found = !needsTypeId(type) ? List.of()
+        List<Class<?>> named = enums(type, (constant) -> constant.name().equals(name));
+        List<Class<?>> found = named.isEmpty() ? enums(type, (constant) -> Objects.equals(text(constant), name))
+                : named;
+        return (found.size() == 1) ? found.getFirst() : null;
+    }
+
+    private static List<Class<?>> enums(Class<?> type, Predicate<Enum<?>> constant) {
+        return !needsTypeId(type) ? List.of()
                 : kinds(type)
-                    .filter((kind) -> kind.isEnum() && Arrays.stream(kind.getEnumConstants())
-                        .anyMatch((constant) -> ((Enum<?>) constant).name().equals(name)
-                                || constant.toString().equals(name)))
+                    .filter((kind) -> kind.isEnum()
+                            && Arrays.stream(kind.getEnumConstants()).anyMatch((one) -> constant.test((Enum<?>) one)))
                     .distinct()
                     .toList();
-        return (found.size() == 1) ? found.getFirst() : null;
+    }
+
+    private static String text(Enum<?> constant) {
+        Field field = ReflectionUtils.findField(constant.getDeclaringClass(), constant.name());
+        JsonProperty renamed = (field != null) ? field.getAnnotation(JsonProperty.class) : null;
+        return (renamed != null) ? renamed.value() : String.valueOf(constant);
     }
 
     /**
@@ -137,9 +160,8 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     @Override
     public @Nullable Object findTypeResolverBuilder(MapperConfig<?> config, Annotated annotated) {
         Class<?> type = annotated.getRawType();
-        return (annotated instanceof AnnotatedClass && type.getTypeParameters().length > 0
-                && KotlinDetector.isKotlinReflectPresent() && KotlinDetector.isKotlinType(type) && needsTypeId(type))
-                        ? new KotlinSubtypes() : null;
+        return (annotated instanceof AnnotatedClass && type.getTypeParameters().length > 0 && needsTypeId(type))
+                ? new GenericSubtypes() : null;
     }
 
     private static boolean needsTypeId(Class<?> type) {

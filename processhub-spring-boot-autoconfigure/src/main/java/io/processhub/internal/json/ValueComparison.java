@@ -165,6 +165,9 @@ final class ValueComparison {
         if (saved.getClass() != copy.getClass() && (!layout.custom() || ValueLayout.isOfJdk(copy.getClass()))) {
             return otherClass(saved, copy);
         }
+        if (layout.exact() && this.untyped != null) {
+            return new ValueComparison(this.layouts, null).fields(saved, copy, ignored);
+        }
         if (!(saved instanceof Record) && this.visited.put(saved, copy) == copy) {
             return null;
         }

@@ -229,7 +229,7 @@ public final class ValueJson {
             return this.check.findLoss(value, json.get(), (current) -> text(format, current, declared),
                     (text) -> this.stored.readValue(text, type(type)),
                     (part) -> (part == value) ? null
-                            : KotlinTypes.lacksArguments(declared)
+                            : KotlinTypes.lacksArguments(declared, part)
                                     ? new ValueComparison.Difference("", KotlinTypes.NOTHING)
                                     : findLoss(format, part, Object.class, () -> text(format, part, Object.class)));
         }
@@ -285,6 +285,10 @@ public final class ValueJson {
     private ObjectWriter writer(JsonMapper format, @Nullable Object value, Type declared) {
         if (!(declared instanceof Class<?>)) {
             return format.writerFor(type(declared));
+        }
+        if (value instanceof Enum<?> constant && declared instanceof Class<?> type && type.isInterface()
+                && SealedTypeIntrospector.needsTypeId(type, constant, format.valueToTree(constant).asString(""))) {
+            return format.writerFor(type);
         }
         Class<?> base = (value == null || declared == value.getClass()) ? null
                 : SealedTypeIntrospector.base(value.getClass());

@@ -36,10 +36,12 @@ import tools.jackson.databind.ser.std.StdContainerSerializer;
  *
  * @param custom whether a custom serializer defines the JSON, so that the fields are an
  * implementation detail
+ * @param exact whether its untyped values must keep their classes even in a call, because
+ * the application has not declared them as {@code Object}
  * @param parts the fields that the application has not excluded
  * @param written the names of the JSON properties, including computed ones
  */
-record ValueLayout(boolean custom, List<Part> parts, Set<String> written) {
+record ValueLayout(boolean custom, boolean exact, List<Part> parts, Set<String> written) {
 
     /**
      * A field that holds data.
@@ -55,13 +57,13 @@ record ValueLayout(boolean custom, List<Part> parts, Set<String> written) {
     }
 
     static ValueLayout of(Class<?> type, SerializationContext context) {
-        ValueSerializer<?> serializer = context.findValueSerializer(type);
+        ValueSerializer<?> serializer = GenericSubtypes.unwrap(context.findValueSerializer(type));
         boolean container = serializer instanceof StdContainerSerializer
                 || serializer instanceof StaticListSerializerBase;
         if (type.isHidden()
                 || !(container || serializer instanceof BeanSerializerBase || serializer instanceof UnknownSerializer
                         || serializer instanceof LossySerializationGuard.RejectingSerializer)) {
-            return new ValueLayout(true, List.of(), Set.of());
+            return new ValueLayout(true, false, List.of(), Set.of());
         }
         Set<String> written = new HashSet<>();
         serializer.properties().forEachRemaining((property) -> written.add(property.getName()));
@@ -85,7 +87,7 @@ record ValueLayout(boolean custom, List<Part> parts, Set<String> written) {
                         ignored(((accessor != null) ? accessor : field).getAnnotation(JsonIgnoreProperties.class))));
             }
         }
-        return new ValueLayout(false, parts, written);
+        return new ValueLayout(false, GenericSubtypes.hasOwnParameter(type), parts, written);
     }
 
     private static Set<String> ignored(@Nullable JsonIgnoreProperties annotation) {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.state.StateCodec;
+import kotlin.Unit;
 import kotlin.sequences.Sequence;
 import kotlin.sequences.SequencesKt;
 import kotlin.text.Regex;
@@ -48,8 +49,17 @@ class KotlinTypesTest {
     void valueThatNothingLeavesUntypedIsRejected() {
         Type type = DeclaredTypes.of(ResolvableType.forClass(Either.class));
         assertThat(JSON.read(JSON.write(new Either.Right<>("a"), type), type)).isEqualTo(new Either.Right<>("a"));
+        assertThat(JSON.read(JSON.write(new Either.Right<>(Unit.INSTANCE), type), type))
+            .isInstanceOf(Either.Right.class);
         assertThatThrownBy(() -> JSON.write(new Either.Right<>(KotlinValues.DATA_CLASS), type))
             .hasMessageContaining("Nothing");
+    }
+
+    @Test
+    void valueOfSubtypesOwnParameterIsRejected() {
+        Type type = ResolvableType.forClassWithGenerics(Either.class, String.class, Long.class).getType();
+        assertThatThrownBy(() -> JSON.write(new Either.Failed<>(KotlinValues.DATA_CLASS), type))
+            .hasMessageContaining("Declare its actual type");
     }
 
     private static Stream<Sample> nestings(Sample sample) {
@@ -57,6 +67,8 @@ class KotlinTypesTest {
         Object value = sample.getValue();
         return Stream.of(sample,
                 new Sample(ResolvableType.forClassWithGenerics(Box.class, type).getType(), new Box<>(value)),
+                new Sample(ResolvableType.forClassWithGenerics(Either.class, ResolvableType.forClass(Long.class), type)
+                    .getType(), new Either.Right<>(value)),
                 new Sample(ResolvableType.forClassWithGenerics(List.class, type).getType(),
                         Arrays.asList(new Object[] { value })),
                 new Sample(ResolvableType.forClassWithGenerics(Map.class, ResolvableType.forClass(String.class), type)
@@ -101,6 +113,7 @@ class KotlinTypesTest {
         return switch (value) {
             case null -> "null";
             case Box<?> box -> new Box<>(comparable(box.getContent()));
+            case Either.Right<?> right -> new Either.Right<>(comparable(right.getValue()));
             case List<?> list -> list.stream().map(KotlinTypesTest::comparable).toList();
             case Map<?, ?> map ->
                 map.entrySet().stream().map((one) -> Map.entry(one.getKey(), comparable(one.getValue()))).toList();

@@ -7,6 +7,8 @@ import java.lang.reflect.Type
 import kotlin.time.Duration
 import kotlin.time.Duration.Companion.seconds
 
+import com.fasterxml.jackson.annotation.JsonSubTypes
+import com.fasterxml.jackson.annotation.JsonTypeInfo
 import io.processhub.internal.json.KotlinValues.Isin
 import io.processhub.internal.json.KotlinValues.Mail
 import io.processhub.internal.json.KotlinValues.Pieces
@@ -45,6 +47,11 @@ sealed class Either<out L, out R> {
     data class Many<E>(val all: List<E>) : Either<List<E>, Nothing>()
 
     data class Both<R, L>(val left: L, val right: R) : Either<L, R>()
+
+    data class Failed<E>(val cause: E) : Either<Nothing, Nothing>()
+
+    data class Tagged<R>(@JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(JsonSubTypes.Type(Mail::class)) val value: R) :
+        Either<Nothing, R>()
 
 }
 
@@ -127,6 +134,10 @@ val samples = listOf(
     case<Either<Long, Either<Long, Contact>>>(Either.Right(Either.Right(Contact.Phone("1")))),
     case<Either<Long, Map<Isin, List<Door>>>>(Either.Right(mapOf(Isin("a") to listOf(Door.Closed)))),
     case<Either<List<Door>, Long>>(Either.Many(listOf(Door.Closed))),
+    case<Either<Long, Pair<Door, Int>>>(Either.Right(Door.Open(1) to 1)),
+    case<Either<Door, Door>>(Either.Both(Door.Open(1), Door.Closed)),
+    case<Either<Mail, Long>>(Either.Failed("a")),
+    case<Either<Long, Mail>>(Either.Tagged(Mail("a"))),
     case<Array<Pair<Mail, Long>>>(arrayOf(Mail("a") to 1)),
     case<Contact>(Channel.RADIO),
     case<Contact>(Contact.Phone("1")),

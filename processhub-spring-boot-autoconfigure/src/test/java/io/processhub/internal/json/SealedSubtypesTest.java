@@ -1,0 +1,106 @@
+package io.processhub.internal.json;
+
+import java.lang.reflect.Type;
+import java.util.List;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonFormat.Shape;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.processhub.ChildKey;
+import io.processhub.internal.state.StateCodec;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.core.ParameterizedTypeReference;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Tests the generic subtypes and the enum constants of sealed types. */
+class SealedSubtypesTest {
+
+    private static final ValueJson JSON = ValueJson.PLAIN;
+
+    @Test
+    void genericSubtypeKeepsTheTypesOfItsContent() {
+        assertArrives(new Ok<>(new Partial(1)), new ParameterizedTypeReference<Reply<Status>>() {
+        }.getType());
+        assertArrives(new Ok<>(List.of(new Partial(1), Http.OK)),
+                new ParameterizedTypeReference<Reply<List<Status>>>() {
+                }.getType());
+    }
+
+    @Test
+    void genericSubtypeHonorsTheAnnotationsOfItsProperty() {
+        Formatted value = new Formatted(new Ok<>("a"), new Ok<>("b"), new Ok<>(new Partial(1)));
+        assertArrives(value, Formatted.class);
+        assertThat(JSON.write(value, Formatted.class)).contains("\"array\":[\"b\"]");
+    }
+
+    @Test
+    void constantArrivesWhateverItsText() {
+        for (Status status : List.of(Http.OK, Http.GONE, Job.DONE, Job.BUSY, Payment.SETTLED, Payment.GONE)) {
+            assertArrives(status, Status.class);
+        }
+    }
+
+    @Test
+    void constantThatWasStoredWithoutTypeIdOpens() {
+        assertThat(JSON.write(Http.OK, Status.class)).isEqualTo("\"OK\"");
+        assertThat(JSON.read("\"OK\"", Status.class)).isEqualTo(Http.OK);
+        assertThat(JSON.read("\"Busy\"", Status.class)).isEqualTo(Job.BUSY);
+        assertThat(JSON.read("\"PAID\"", Status.class)).isEqualTo(Payment.SETTLED);
+    }
+
+    private static void assertArrives(Object value, Type type) {
+        Type[] types = { type };
+        StateCodec states = new StateCodec(new JsonStateSerializer(), 1000);
+        ChildKey key = ChildKey.of("a");
+        assertThat(states.read(key, states.write(key, value, type), type)).isEqualTo(value);
+        assertThat(JSON.read(JSON.write(value, type), type)).isEqualTo(value);
+        assertThat(JSON.readAll(JSON.writeAllStored(new Object[] { value }, types), types, true))
+            .containsExactly(value);
+    }
+
+    sealed interface Reply<T> {
+
+    }
+
+    record Ok<T>(T value) implements Reply<T> {
+    }
+
+    record Formatted(@JsonFormat(shape = Shape.OBJECT) Reply<String> object,
+            @JsonFormat(shape = Shape.ARRAY) Ok<String> array, @JsonIgnoreProperties("former") Reply<Status> ignoring) {
+    }
+
+    sealed interface Status {
+
+    }
+
+    record Partial(int percent) implements Status {
+    }
+
+    enum Http implements Status {
+
+        OK, GONE
+
+    }
+
+    enum Job implements Status {
+
+        DONE, BUSY;
+
+        @Override
+        public String toString() {
+            return (this == DONE) ? "OK" : "Busy";
+        }
+
+    }
+
+    enum Payment implements Status {
+
+        @JsonProperty("PAID")
+        SETTLED, GONE
+
+    }
+
+}
