@@ -42,7 +42,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-/** Tests constraints on the methods of an entity. */
+/** Tests constraints on the methods of an entity that runs on another member. */
 class BeanValidationClusterTest {
 
     private static final TestApplications applications = TestApplications
@@ -52,8 +52,9 @@ class BeanValidationClusterTest {
 
     @BeforeAll
     static void start() {
+        applications.start(Application.class, "processhub.messages.max-attempts=1000000");
         hub = applications.startHub(Application.class, "processhub.calls.problem-details=true",
-                "processhub.messages.max-attempts=1000000");
+                "processhub.cluster.call-only=true");
     }
 
     @AfterAll

@@ -33,8 +33,11 @@ import org.assertj.core.api.Assertions.assertThat
 import org.assertj.core.api.Assertions.assertThatThrownBy
 import org.awaitility.Awaitility.await
 import org.junit.jupiter.api.Test
+import org.junit.jupiter.api.extension.ExtendWith
 import org.junit.jupiter.params.ParameterizedTest
 import org.junit.jupiter.params.provider.EnumSource
+import org.springframework.boot.test.system.CapturedOutput
+import org.springframework.boot.test.system.OutputCaptureExtension
 import org.springframework.context.ApplicationContext
 import org.springframework.context.annotation.Bean
 import org.springframework.context.annotation.Import
@@ -59,7 +62,7 @@ abstract class SuspendContract {
 
     protected abstract fun context(): ApplicationContext
 
-    private val hub get() = context().getBean(ProcessHubOperations::class.java)
+    protected open val hub: ProcessHubOperations get() = context().getBean(ProcessHubOperations::class.java)
 
     private val jdbc get() = context().getBean(JdbcTemplate::class.java)
 
@@ -140,8 +143,13 @@ abstract class SuspendContract {
     }
 
     @Test
-    fun unrelatedCoroutineSendsWhileACallIsInRunBlocking() {
-        tally("unrelated").awaitBackground()
+    @ExtendWith(OutputCaptureExtension::class)
+    fun unrelatedCoroutineSendsWhileACallIsInRunBlocking(log: CapturedOutput) {
+        // The warning is throttled across the hubs of a JVM.
+        await().untilAsserted {
+            tally("unrelated").awaitBackground()
+            assertThat(log.all).contains("TallyEntity.flush uses the state or sends a message on another dispatcher")
+        }
         await().until { tally("background").value() == 1 && tally("flushed").value() == 1 }
     }
 
@@ -345,7 +353,7 @@ abstract class SuspendContract {
         open fun transactions(database: DataSource) = JdbcTransactionManager(database)
 
         @Bean
-        open fun jdbc(database: DataSource) = JdbcTemplate(database).apply { execute("create table tally (n int)") }
+        open fun jdbc(database: DataSource) = JdbcTemplate(database).apply { execute("create table if not exists tally (n int)") }
 
     }
 
