@@ -25,8 +25,8 @@ public final class PreviousRelease {
             rm -rf "$1/source" && mkdir -p "$1/source"
             git -C .. archive -o "$1/source.tar" "$2"
             cd "$1/source" && tar -xf ../source.tar
-            JAVA_HOME="$3" ./mvnw -B -q -pl processhub-spring-boot-autoconfigure process-classes </dev/null
-            mv processhub-spring-boot-autoconfigure/target/classes ..
+            JAVA_HOME="$3" ./mvnw -B -q -pl "$4" -am process-classes </dev/null
+            mv "$4/target/classes" ..
             cd .. && rm -rf source source.tar
             """;
 
@@ -36,8 +36,17 @@ public final class PreviousRelease {
     /**
      * Return the class directory of the library at a commit. A shallow clone lacks it.
      */
-    public static synchronized Path build(String commit) throws IOException {
-        Path directory = Path.of(System.getProperty("user.home"), ".cache", "processhub", "release-" + commit);
+    public static Path build(String commit) throws IOException {
+        return build(commit, "processhub-spring-boot-autoconfigure", "release-");
+    }
+
+    /** Return the class directory of the sample application at a commit. */
+    public static Path buildSample(String commit) throws IOException {
+        return build(commit, "sample-app", "sample-");
+    }
+
+    private static synchronized Path build(String commit, String module, String prefix) throws IOException {
+        Path directory = Path.of(System.getProperty("user.home"), ".cache", "processhub", prefix + commit);
         Path classes = directory.resolve("classes");
         Files.createDirectories(directory);
         try (FileChannel lock = FileChannel.open(directory.resolve("lock"), CREATE, WRITE); FileLock _ = lock.lock()) {
@@ -45,7 +54,7 @@ public final class PreviousRelease {
                 return classes.toRealPath();
             }
             Process shell = new ProcessBuilder("sh", "-e", "-c", SCRIPT, "sh", directory.toString(), commit,
-                    System.getProperty("java.home"))
+                    System.getProperty("java.home"), module)
                 .redirectErrorStream(true)
                 .start();
             String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -58,15 +67,22 @@ public final class PreviousRelease {
 
     /** Return the location of the library under test. */
     public static Path current() {
-        return Path
-            .of(URI.create(ProcessHubTemplate.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+        return locationOf(ProcessHubTemplate.class);
+    }
+
+    private static Path locationOf(Class<?> type) {
+        return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
     }
 
     /** Return a class path with the given library in place of the current one. */
     public static List<String> replaceIn(List<String> classPath, Path library) {
-        return classPath.stream()
-            .map((entry) -> Path.of(entry).equals(current()) ? library.toString() : entry)
-            .toList();
+        return replaceIn(classPath, ProcessHubTemplate.class, library);
+    }
+
+    /** Return a class path with other classes in place of the entry that has a class. */
+    public static List<String> replaceIn(List<String> classPath, Class<?> type, Path classes) {
+        Path current = locationOf(type);
+        return classPath.stream().map((entry) -> Path.of(entry).equals(current) ? classes.toString() : entry).toList();
     }
 
 }

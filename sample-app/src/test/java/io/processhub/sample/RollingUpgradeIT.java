@@ -28,13 +28,16 @@ class RollingUpgradeIT {
     @Test
     void anUpgradeAndARollbackFailNoCall() throws Exception {
         Path released = PreviousRelease.build(RELEASE);
+        // The current sample may use API that the release lacks.
+        List<String> earlier = PreviousRelease.replaceIn(PreviousRelease.replaceIn(TestJvm.classPath(), released),
+                SampleApplication.class, PreviousRelease.buildSample(RELEASE));
         List<Outcome> outcomes = new ArrayList<>();
         try (TenantDeployment platform = new TenantDeployment("upgrade", 3 * MEMBERS)) {
-            platform.useClassPath(PreviousRelease.replaceIn(TestJvm.classPath(), released));
+            platform.useClassPath(earlier);
             platform.deploy(MEMBERS).forEach((worker) -> assertUses(worker, released));
             platform.warmUp(Mix.WRITES_AND_TRANSACTIONS);
             for (Path library : List.of(PreviousRelease.current(), released)) {
-                platform.useClassPath(PreviousRelease.replaceIn(TestJvm.classPath(), library));
+                platform.useClassPath(library.equals(released) ? earlier : TestJvm.classPath());
                 for (int i = 1; i <= MEMBERS; i++) {
                     outcomes.add(platform.measure(
                             (library.equals(released) ? "rollback " : "upgrade ") + i + " of " + MEMBERS,
