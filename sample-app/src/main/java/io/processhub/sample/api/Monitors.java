@@ -38,7 +38,8 @@ final class Monitors {
      */
     private static final int MAX_WAIT_SECONDS = 60;
 
-    private static final int MIN_STARTS_PER_SECOND = 10;
+    /** Starts are slow if the running monitors already use all CPU time. */
+    private static final int MIN_STARTS_PER_SECOND = 1;
 
     private final ProcessHubTemplate hub;
 
