@@ -38,7 +38,8 @@ class ImportIT {
                 SampleCluster cluster = new SampleCluster("slow-import",
                         () -> TenantDeployment.productionJvm(SampleApplication.class).prefix(core.launcher()),
                         "--sample.directory=" + directory)) {
-            importAll(cluster, target, 1000, "1s");
+            // At an interval of a second, the checks alone would need the whole core.
+            importAll(cluster, target, 1000, "10s");
         }
     }
 
