@@ -17,6 +17,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Imports many monitors into fresh members with the default database. */
 @Tag("long")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
 class ImportIT {
 
     private static final int MEMBERS = 3;
@@ -31,7 +32,6 @@ class ImportIT {
 
     @Tag("root")
     @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void freshMembersThatShareOneCoreStartEveryImportedMonitor(@TempDir Path directory) throws Exception {
         try (CpuLimit core = new CpuLimit(1);
                 Target target = new Target();
