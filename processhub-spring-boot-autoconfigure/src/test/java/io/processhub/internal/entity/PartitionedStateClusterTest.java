@@ -221,7 +221,7 @@ class PartitionedStateClusterTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("long")
     @ExtendWith(OutputCaptureExtension.class)
     void lossOfEveryCopyIsReportedAndRunningChildrenRestoreTheirOwn(CapturedOutput log) {
         start("ordinary");
@@ -263,7 +263,7 @@ class PartitionedStateClusterTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("long")
     void childrenThatANewMemberStartedOnItsOwnKeepTheirState() {
         String name = "processhub.cluster.name=" + UUID.randomUUID();
         this.cluster.properties(name);
@@ -366,7 +366,7 @@ class PartitionedStateClusterTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("long")
     void newStartReportsTheStateThatItReplacesOnlyIfNoStopPrecededIt() {
         start("ordinary");
         for (int i = 0; i < 3 * this.ids.size(); i++) {

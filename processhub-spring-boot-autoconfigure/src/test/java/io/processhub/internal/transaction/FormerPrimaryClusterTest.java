@@ -158,6 +158,7 @@ class FormerPrimaryClusterTest {
     }
 
     @Test
+    @Tag("long")
     void connectionsLeaveAPrimaryThatHasReturnedAsAStandby(CapturedOutput log) throws Exception {
         PostgresServer primary = use(PostgresServer.startOrSkip());
         PostgresServer standby = use(primary.startReplica(true));
