@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -42,6 +43,15 @@ import org.springframework.core.ResolvableType;
  * Nothing>}, whose JVM signature has none.
  */
 final class GenericSubtypes extends StdTypeResolverBuilder {
+
+    /** The writer attribute that makes it ignore the type arguments. */
+    static final String ERASE = GenericSubtypes.class.getName() + ".erase";
+
+    /**
+     * The writer attribute with an {@link AtomicBoolean}, which is set if the writer has
+     * used any type arguments.
+     */
+    static final String USED = GenericSubtypes.class.getName() + ".used";
 
     @Override
     protected TypeIdResolver idResolver(DatabindContext context, JavaType base, PolymorphicTypeValidator validator,
@@ -113,9 +123,12 @@ final class GenericSubtypes extends StdTypeResolverBuilder {
             JavaType actual = (types.getTypeIdResolver() instanceof Resolver resolver)
                     ? resolver.specialize(context.getTypeFactory(), this.type) : this.type;
             ValueSerializer<Object> serializer = this._delegatee;
-            if (!actual.equals(this.type)
+            if (!actual.equals(this.type) && context.getAttribute(ERASE) == null
                     && context.findPrimaryPropertySerializer(actual, null) instanceof SubtypeSerializer other) {
                 serializer = other._delegatee;
+                if (context.getAttribute(USED) instanceof AtomicBoolean used) {
+                    used.set(true);
+                }
             }
             serializer.serializeWithType(value, generator, context, types);
         }
@@ -128,7 +141,7 @@ final class GenericSubtypes extends StdTypeResolverBuilder {
         JavaType specialize(TypeFactory factory, JavaType subtype) {
             return this.subtypes.computeIfAbsent(subtype.getRawClass(), (type) -> {
                 try {
-                    return needsKotlinMetadata(this.base.getRawClass(), type)
+                    return this.base.hasGenericTypes() && needsKotlinMetadata(this.base.getRawClass(), type)
                             ? Kotlin.specialize(factory, this.base, type)
                             : factory.constructSpecializedType(this.base, type, true);
                 }

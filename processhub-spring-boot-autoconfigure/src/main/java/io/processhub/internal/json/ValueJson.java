@@ -13,7 +13,9 @@ import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
@@ -205,11 +207,10 @@ public final class ValueJson {
      * @throws JacksonException if it cannot be serialized, or would lose data
      */
     public String write(@Nullable Object value, Type declared) {
-        return write(this.mapper, value, declared);
+        return checked(this.mapper, value, declared, text(this.mapper, value, declared));
     }
 
-    private String write(JsonMapper format, @Nullable Object value, Type declared) {
-        String json = text(format, value, declared);
+    private String checked(JsonMapper format, @Nullable Object value, Type declared, String json) {
         ValueComparison.Difference loss = (value != null) ? findLoss(format, value, declared, () -> json) : null;
         if (loss != null) {
             throw DatabindException.from((JsonParser) null, "value" + loss.path() + " " + loss.problem());
@@ -296,23 +297,49 @@ public final class ValueJson {
     }
 
     /**
-     * Serialize values as a JSON array, each in the same way as by {@link #write}.
+     * Serialize values as a JSON array, with the same checks as {@link #write}.
      * @throws JacksonException if a value cannot be serialized
      */
     public String writeAll(@Nullable Object[] values, Type[] declared) {
-        return writeAll(this.mapper, values, declared);
+        return writeAll(values, declared, this::writeArgument);
+    }
+
+    /**
+     * An idempotency key is bound to the JSON of its arguments. Earlier versions wrote
+     * some generic subtypes without their type arguments, so that form takes precedence
+     * wherever it arrives as the same value.
+     */
+    private String writeArgument(@Nullable Object value, Type declared) {
+        ObjectWriter writer = writer(this.mapper, value, declared);
+        Object content = content(value, declared);
+        AtomicBoolean specialized = new AtomicBoolean();
+        String json = checked(this.mapper, value, declared,
+                writer.withAttribute(GenericSubtypes.USED, specialized).writeValueAsString(content));
+        if (!specialized.get()) {
+            return json;
+        }
+        try {
+            String erased = writer.withAttribute(GenericSubtypes.ERASE, true).writeValueAsString(content);
+            return (erased.equals(json) || text(this.mapper, read(erased, declared), declared).equals(json)) ? erased
+                    : json;
+        }
+        catch (JacksonException ex) {
+            return json;
+        }
     }
 
     /** Serialize the arguments of a stored message, which omit computed values. */
     public String writeAllStored(@Nullable Object[] values, Type[] declared) {
-        return writeAll(this.stored, values, declared);
+        return writeAll(values, declared,
+                (value, type) -> checked(this.stored, value, type, text(this.stored, value, type)));
     }
 
-    private String writeAll(JsonMapper format, @Nullable Object[] values, Type[] declared) {
+    private static String writeAll(@Nullable Object[] values, Type[] declared,
+            BiFunction<@Nullable Object, Type, String> writer) {
         boolean whole = values.length == 1 && declared[0] == Object.class && containsSubclass(values[0]);
         StringJoiner array = new StringJoiner(",", "[", whole ? WHOLE : "]");
         for (int i = 0; i < values.length; i++) {
-            array.add(write(format, values[i], declared[i]));
+            array.add(writer.apply(values[i], declared[i]));
         }
         return array.toString();
     }

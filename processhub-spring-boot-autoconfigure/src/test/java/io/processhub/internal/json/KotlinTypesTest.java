@@ -62,6 +62,14 @@ class KotlinTypesTest {
             .hasMessageContaining("Declare its actual type");
     }
 
+    /** The sender of {@code tell} does not know the receiver's declaration. */
+    @Test
+    void undeclaredValueIsWrittenWithTheBoundOfItsParameter() {
+        Object[] values = { new Either.Blocked<>(new Door.Open(1)) };
+        Type[] received = { ResolvableType.forClassWithGenerics(Either.class, Door.class, Long.class).getType() };
+        assertThat(JSON.readAll(JSON.writeAll(values, new Type[] { Object.class }), received, false)).isEqualTo(values);
+    }
+
     private static Stream<Sample> nestings(Sample sample) {
         ResolvableType type = ResolvableType.forType(sample.getType());
         Object value = sample.getValue();

@@ -40,6 +40,8 @@ class SealedSubtypesTest {
     void constantArrivesWhateverItsText() {
         for (Status status : List.of(Http.OK, Http.GONE, Job.DONE, Job.BUSY, Payment.SETTLED, Payment.GONE)) {
             assertArrives(status, Status.class);
+            assertArrives(new Ok<>(status), new ParameterizedTypeReference<Reply<Status>>() {
+            }.getType());
         }
     }
 
@@ -51,6 +53,30 @@ class SealedSubtypesTest {
         assertThat(JSON.read("\"PAID\"", Status.class)).isEqualTo(Payment.SETTLED);
     }
 
+    /** An idempotency key of an earlier release is bound to these texts. */
+    @Test
+    void argumentKeepsTheJsonThatEarlierReleasesCouldRead() {
+        Type status = new ParameterizedTypeReference<Reply<Status>>() {
+        }.getType();
+        Type list = new ParameterizedTypeReference<Reply<List<Status>>>() {
+        }.getType();
+        Type array = new ParameterizedTypeReference<Reply<Status>[]>() {
+        }.getType();
+        Type partial = new ParameterizedTypeReference<Reply<Partial>>() {
+        }.getType();
+        assertThat(argument(new Ok<>(Http.OK), status)).isEqualTo("[{'@type':'Ok','value':'OK'}]");
+        assertThat(argument(new Ok<>(List.of(Http.OK)), list)).isEqualTo("[{'@type':'Ok','value':['OK']}]");
+        assertThat(argument(new Reply<?>[] { new Ok<>(Http.OK) }, array)).isEqualTo("[[{'@type':'Ok','value':'OK'}]]");
+        assertThat(argument(new Bounded<>(new Partial(1)), partial))
+            .isEqualTo("[{'@type':'Bounded','value':{'@type':'Partial','percent':1}}]");
+    }
+
+    private static String argument(Object value, Type type) {
+        return JSON.writeAll(new Object[] { value }, new Type[] { type })
+            .replace("SealedSubtypesTest$", "")
+            .replace('"', '\'');
+    }
+
     private static void assertArrives(Object value, Type type) {
         Type[] types = { type };
         StateCodec states = new StateCodec(new JsonStateSerializer(), 1000);
@@ -59,6 +85,7 @@ class SealedSubtypesTest {
         assertThat(JSON.read(JSON.write(value, type), type)).isEqualTo(value);
         assertThat(JSON.readAll(JSON.writeAllStored(new Object[] { value }, types), types, true))
             .containsExactly(value);
+        assertThat(JSON.readAll(JSON.writeAll(new Object[] { value }, types), types, false)).containsExactly(value);
     }
 
     sealed interface Reply<T> {
@@ -66,6 +93,9 @@ class SealedSubtypesTest {
     }
 
     record Ok<T>(T value) implements Reply<T> {
+    }
+
+    record Bounded<T extends Status>(T value) implements Reply<T> {
     }
 
     record Formatted(@JsonFormat(shape = Shape.OBJECT) Reply<String> object,

@@ -48,6 +48,8 @@ sealed class Either<out L, out R> {
 
     data class Both<R, L>(val left: L, val right: R) : Either<L, R>()
 
+    data class Blocked<D : Door>(val door: D) : Either<D, Nothing>()
+
     data class Failed<E>(val cause: E) : Either<Nothing, Nothing>()
 
     data class Tagged<R>(@JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(JsonSubTypes.Type(Mail::class)) val value: R) :
