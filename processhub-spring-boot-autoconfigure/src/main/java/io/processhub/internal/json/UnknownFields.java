@@ -147,7 +147,7 @@ final class UnknownFields {
             .filter((object) -> !this.counterparts.containsKey(object)));
         for (JsonNode object : lost) {
             if (unmatched.stream().anyMatch((other) -> JsonTrees.isAlike(object, other))) {
-                throw new IllegalStateException("an element that has them was changed or replaced");
+                throw new IllegalStateException("an element or object that has them was changed or replaced");
             }
             // The object may have replaced an equal one, which then seems unchanged.
             if (this.byContent.getOrDefault(object, List.of()).size() > this.departed.getOrDefault(object, List.of())
@@ -157,6 +157,7 @@ final class UnknownFields {
         }
         requireCertainReplacements();
         requireIdentifiersInPlace(next);
+        requireSameIds(next);
         this.copies.forEach(Runnable::run);
     }
 
@@ -194,6 +195,22 @@ final class UnknownFields {
                                 && (!withSameId.contains(owner) || hasSameId(owner, heir))
                                 && !valuesOf(owner).equals(valuesOf(this.counterparts.getOrDefault(heir, heir))))) {
                 throw new IllegalStateException("an object seems to have been both moved and changed");
+            }
+        });
+    }
+
+    /**
+     * A nested object with another ID is probably another object, which must not inherit
+     * any fields. If only its ID has changed, it must not lose them either.
+     */
+    private void requireSameIds(JsonNode next) {
+        this.counterparts.forEach((after, before) -> {
+            if (after != next && before.hasNonNull("id") && after.hasNonNull("id") && !hasSameId(before, after)
+                    && JsonTrees.objects(after)
+                        .stream()
+                        .anyMatch((object) -> !this.byContent.containsKey(object)
+                                && hasValues(this.counterparts.getOrDefault(object, object)))) {
+                throw new IllegalStateException("they would move to an object with another id");
             }
         });
     }

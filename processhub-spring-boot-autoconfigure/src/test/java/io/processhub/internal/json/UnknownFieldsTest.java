@@ -160,6 +160,17 @@ class UnknownFieldsTest {
     }
 
     @Test
+    void objectWithAnotherIdDoesNotInheritFields() {
+        String stored = "{'all':{'a':{'id':1,'status':'OPEN','x':1}}}";
+        assertThatThrownBy(() -> write(stored, new Tickets(Map.of("a", new Ticket(2, "SHUT")))))
+            .hasMessageContaining("another id");
+        assertThat(write("{'id':1,'status':'OPEN','x':1}", new Ticket(2, "OPEN"))).contains("\"x\":1");
+        assertThat(write("{'all':{'a':{'id':1,'status':'OPEN','x':1},'b':{'id':2,'status':'OPEN','x':1}}}",
+                new Tickets(Map.of("a", new Ticket(2, "OPEN")))))
+            .contains("{\"id\":2,\"status\":\"OPEN\",\"x\":1}");
+    }
+
+    @Test
     void elementThatChangesWhichFieldsItOmitsIsRejected() {
         assertThatThrownBy(() -> write("{'all':[{'n':0,'open':0,'closed':0,'x':0},{'n':1,'open':1,'x':1}]}",
                 new Phases(List.of(new Phase(0, 0, 0), new Phase(1, null, 1)))))
