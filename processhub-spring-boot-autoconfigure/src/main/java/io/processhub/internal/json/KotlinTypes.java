@@ -5,7 +5,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
-import java.lang.reflect.TypeVariable;
+import java.util.Collection;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -16,6 +16,7 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.type.WritableTypeId;
 import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.BeanProperty;
 import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
@@ -24,10 +25,12 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
+import tools.jackson.databind.deser.std.DelegatingDeserializer;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.ser.ValueSerializerModifier;
 import tools.jackson.databind.ser.std.DelegatingSerializer;
+import tools.jackson.databind.util.TokenBuffer;
 
 import org.springframework.core.KotlinDetector;
 import org.springframework.util.ReflectionUtils;
@@ -43,6 +46,8 @@ final class KotlinTypes {
 
     static final String NULL_CONTENT = "would be read back as null, because a value class is written as its content."
             + " Use a data class";
+
+    static final String UNTYPED_CONTENT = "The content of a value class may have no known type. Use a data class";
 
     static final String NOTHING = "has no declared type. If one type argument is Nothing, the JVM omits all of them."
             + " Declare actual types for all arguments of the sealed class";
@@ -78,6 +83,19 @@ final class KotlinTypes {
                     .allMatch((one) -> one.getParameterCount() == 0 && Modifier.isPrivate(one.getModifiers()));
     }
 
+    static Field content(Class<?> valueClass) {
+        return Stream.of(valueClass.getDeclaredFields())
+            .filter((field) -> !Modifier.isStatic(field.getModifiers()))
+            .findFirst()
+            .orElseThrow();
+    }
+
+    /** Return whether the serializer of a value class is not the application's own. */
+    static boolean isWrittenAsContent(ValueSerializer<?> serializer) {
+        return (serializer instanceof ValueSubtypeSerializer subtype) ? isWrittenAsContent(subtype.getDelegatee())
+                : serializer.getClass().getName().startsWith("tools.jackson.");
+    }
+
     static final class Writing extends ValueSerializerModifier {
 
         private static final long serialVersionUID = 1L;
@@ -109,19 +127,26 @@ final class KotlinTypes {
         public ValueDeserializer<?> modifyDeserializer(DeserializationConfig config,
                 BeanDescription.Supplier description, ValueDeserializer<?> deserializer) {
             Class<?> type = description.getBeanClass();
-            // An application's own deserializer takes precedence.
-            if (!KotlinDetector.isInlineClass(type) || !deserializer.getClass().getName().startsWith("tools.jackson.")
-                    || Stream.of(type.getDeclaredMethods())
-                        .anyMatch((one) -> one.isAnnotationPresent(JsonCreator.class))) {
+            if (!KotlinDetector.isInlineClass(type)) {
                 return deserializer;
             }
-            Field content = Stream.of(type.getDeclaredFields())
-                .filter((field) -> !Modifier.isStatic(field.getModifiers()))
-                .findFirst()
-                .orElseThrow();
+            ValueDeserializer<?> content = ofContent(config, description.getType(), deserializer);
+            return (SealedTypeIntrospector.base(type) != null && content.handledType() != null)
+                    ? new ValueSubtypeDeserializer(content, type) : content;
+        }
+
+        private static ValueDeserializer<?> ofContent(DeserializationConfig config, JavaType declared,
+                ValueDeserializer<?> deserializer) {
+            Class<?> type = declared.getRawClass();
+            // An application's own deserializer takes precedence.
+            if (!deserializer.getClass().getName().startsWith("tools.jackson.") || Stream.of(type.getDeclaredMethods())
+                .anyMatch((one) -> one.isAnnotationPresent(JsonCreator.class))) {
+                return deserializer;
+            }
+            Field content = content(type);
             return (content.getGenericType() instanceof Class<?> && !type.getName().equals("kotlin.time.Duration"))
                     ? deserializer : new ValueClassDeserializer(content, config.getTypeFactory()
-                        .resolveMemberType(content.getGenericType(), description.getType().getBindings()));
+                        .resolveMemberType(content.getGenericType(), declared.getBindings()));
         }
 
     }
@@ -147,6 +172,51 @@ final class KotlinTypes {
             WritableTypeId id = types.writeTypePrefix(generator, context, types.typeId(value, JsonToken.VALUE_STRING));
             serialize(value, generator, context);
             types.writeTypeSuffix(generator, context, id);
+        }
+
+    }
+
+    /**
+     * Skips the type ID if a value class of a sealed type is read as its own class. A
+     * sender without a declared type always writes one.
+     */
+    private static final class ValueSubtypeDeserializer extends DelegatingDeserializer {
+
+        private final Class<?> type;
+
+        ValueSubtypeDeserializer(ValueDeserializer<?> content, Class<?> type) {
+            super(content);
+            this.type = type;
+        }
+
+        @Override
+        protected ValueDeserializer<?> newDelegatingInstance(ValueDeserializer<?> content) {
+            return new ValueSubtypeDeserializer(content, this.type);
+        }
+
+        /** A property has a declared type, and the Kotlin module needs its own class. */
+        @Override
+        public ValueDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+            ValueDeserializer<?> contextual = super.createContextual(context, property);
+            return (property != null) ? contextual.getDelegatee() : contextual;
+        }
+
+        @Override
+        public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
+            if (!parser.isExpectedStartArrayToken()) {
+                return super.deserialize(parser, context);
+            }
+            TokenBuffer array = context.bufferAsCopyOfValue(parser);
+            Class<?> content = content(this.type).getType();
+            try (JsonParser typed = array.asParserOnFirstToken(context);
+                    JsonParser plain = array.asParserOnFirstToken(context)) {
+                boolean hasId = SealedTypeIntrospector.id(this.type).equals(typed.nextStringValue())
+                        && typed.nextToken() != JsonToken.END_ARRAY
+                        // A list of strings may begin with the same text.
+                        && (typed.isExpectedStartArrayToken()
+                                || !(content.isArray() || Collection.class.isAssignableFrom(content)));
+                return super.deserialize(hasId ? typed : plain, context);
+            }
         }
 
     }
@@ -181,8 +251,6 @@ final class KotlinTypes {
      */
     private static final class ValueClassDeserializer extends ValueDeserializer<Object> {
 
-        private final Field field;
-
         private final JavaType content;
 
         private final Method constructor;
@@ -190,10 +258,14 @@ final class KotlinTypes {
         private final Method box;
 
         ValueClassDeserializer(Field field, JavaType content) {
-            this.field = field;
             this.content = content;
             this.constructor = method("constructor-impl", field);
             this.box = method("box-impl", field);
+        }
+
+        @Override
+        public Class<?> handledType() {
+            return this.box.getDeclaringClass();
         }
 
         private static Method method(String name, Field field) {
@@ -205,12 +277,6 @@ final class KotlinTypes {
 
         @Override
         public @Nullable Object deserialize(JsonParser parser, DeserializationContext context) {
-            if (this.field.getGenericType() instanceof TypeVariable && this.content.isJavaLangObject()
-                    && parser.currentToken().isStructStart()) {
-                Class<?> type = this.field.getDeclaringClass();
-                return context.reportBadDefinition(type,
-                        type.getName() + " is a value class whose content has no known type here. Use a data class");
-            }
             Object value = context.readValue(parser, this.content);
             return ReflectionUtils.invokeMethod(this.box, null,
                     ReflectionUtils.invokeMethod(this.constructor, null, value));

@@ -69,14 +69,14 @@ final class LossCheck {
     /**
      * Return the first field of a value that its JSON does not preserve. A value that
      * another thread is modifying cannot be compared, so it only has to be readable.
-     * @param untyped see {@link ValueComparison#ValueComparison}
+     * @param call see {@link ValueComparison#ValueComparison}
      */
     <T> @Nullable Difference findLoss(Object value, T json, Function<Object, T> writer, Function<T, Object> reader,
-            @Nullable Function<Object, @Nullable Difference> untyped) {
+            ValueComparison.@Nullable Call call) {
         Object copy = reader.apply(json);
         try {
             for (int attempt = 1;; attempt++) {
-                Difference difference = new ValueComparison(this.storedLayouts, untyped).compare(value, copy, Set.of());
+                Difference difference = new ValueComparison(this.storedLayouts, call).compare(value, copy, Set.of());
                 if (difference == null) {
                     return null;
                 }

@@ -27,6 +27,7 @@ import tools.jackson.databind.introspect.NopAnnotationIntrospector;
 
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Adds a type ID to the JSON of sealed types without requiring annotations, which is
@@ -80,6 +81,16 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
                     .distinct()
                     .toList()
                 : List.of();
+    }
+
+    /** Return whether a type ID of a sealed type names an enum. */
+    static boolean isEnum(Class<?> type, String id) {
+        return needsTypeId(type) && kinds(type).anyMatch((kind) -> kind.isEnum() && id(kind).equals(id));
+    }
+
+    static String id(Class<?> kind) {
+        JsonTypeName chosen = kind.getAnnotation(JsonTypeName.class);
+        return (chosen != null) ? chosen.value() : StringUtils.unqualify(kind.getName());
     }
 
     private static Stream<Class<?>> kinds(Class<?> type) {

@@ -54,7 +54,7 @@ final class ValueComparison {
 
     private final ClassValue<ValueLayout> layouts;
 
-    private final @Nullable Function<Object, @Nullable Difference> untyped;
+    private final @Nullable Call call;
 
     /**
      * The pairs that match or are being compared, which ends the recursion in a cycle.
@@ -71,13 +71,22 @@ final class ValueComparison {
     }
 
     /**
-     * Create a comparison.
+     * The rules for an argument or a reply.
+     *
+     * @param declared whether the value has a declared type, which its receiver shares
      * @param untyped checks an object that arrives as a map or string because it is
-     * declared as {@code Object}; {@code null} for a state, which must also keep its
-     * classes and comparators, because the same code continues to use it
+     * declared as {@code Object}
      */
-    ValueComparison(ClassValue<ValueLayout> layouts, @Nullable Function<Object, @Nullable Difference> untyped) {
-        this.untyped = untyped;
+    record Call(boolean declared, Function<Object, @Nullable Difference> untyped) {
+    }
+
+    /**
+     * Create a comparison.
+     * @param call {@code null} for a state, which must also keep its classes and
+     * comparators, because the same code continues to use it
+     */
+    ValueComparison(ClassValue<ValueLayout> layouts, @Nullable Call call) {
+        this.call = call;
         this.layouts = layouts;
     }
 
@@ -115,7 +124,7 @@ final class ValueComparison {
         return switch (saved) {
             case Map<?, ?> map when copy instanceof Map<?, ?> other -> losesComparator(map, other) ? REORDERED
                     : elements(map.entrySet(), other.entrySet(), map instanceof SequencedMap, ignored);
-            case Set<?> _ when this.untyped == null && !(copy instanceof Set) -> otherClass(saved, copy);
+            case Set<?> _ when this.call == null && !(copy instanceof Set) -> otherClass(saved, copy);
             case Collection<?> all when copy instanceof Collection<?> other -> losesComparator(all, other) ? REORDERED
                     : elements(all, other, all instanceof SequencedCollection, ignored);
             case Map.Entry<?, ?> entry when copy instanceof Map.Entry<?, ?> other -> {
@@ -124,7 +133,7 @@ final class ValueComparison {
             }
             case Object[] array when copy instanceof Object[] other ->
                 elements(Arrays.asList(array), Arrays.asList(other), true, ignored);
-            case Object[] array when this.untyped != null && copy instanceof List<?> other ->
+            case Object[] array when this.call != null && copy instanceof List<?> other ->
                 elements(Arrays.asList(array), other, true, ignored);
             case Optional<?> value when copy instanceof Optional<?> other -> (value.isPresent() != other.isPresent())
                     ? CHANGED : compare(value.orElse(null), other.orElse(null), ignored);
@@ -165,7 +174,7 @@ final class ValueComparison {
         if (saved.getClass() != copy.getClass() && (!layout.custom() || ValueLayout.isOfJdk(copy.getClass()))) {
             return otherClass(saved, copy);
         }
-        if (layout.exact() && this.untyped != null) {
+        if (layout.exact() && this.call != null && this.call.declared()) {
             return new ValueComparison(this.layouts, null).fields(saved, copy, ignored);
         }
         if (!(saved instanceof Record) && this.visited.put(saved, copy) == copy) {
@@ -178,14 +187,22 @@ final class ValueComparison {
                 // The getter may replace null with a default.
                 value = part.accessor().getValue(saved);
             }
-            Difference difference = ignored.contains(part.name()) ? null : compare(value, other, part.ignored());
+            ValueComparison comparison = part.isUntypedValueClass() ? new ValueComparison(this.layouts, null) : this;
+            Difference difference = ignored.contains(part.name()) ? null
+                    : comparison.compare(value, other, part.ignored());
             if (difference != null) {
                 this.visited.remove(saved);
-                boolean inKotlin = difference.equals(CHANGED) && KotlinDetector.isKotlinType(saved.getClass());
-                return (inKotlin ? CHANGED_IN_KOTLIN : difference).below("." + part.field().getName());
+                return explain(difference, saved.getClass(), part).below("." + part.field().getName());
             }
         }
         return null;
+    }
+
+    private static Difference explain(Difference difference, Class<?> owner, ValueLayout.Part part) {
+        if (part.isUntypedValueClass() || KotlinDetector.isInlineClass(owner)) {
+            return new Difference(difference.path(), difference.problem() + ". " + KotlinTypes.UNTYPED_CONTENT);
+        }
+        return (difference.equals(CHANGED) && KotlinDetector.isKotlinType(owner)) ? CHANGED_IN_KOTLIN : difference;
     }
 
     private @Nullable Difference elements(Collection<?> saved, Collection<?> copy, boolean ordered,
@@ -243,7 +260,7 @@ final class ValueComparison {
      */
     private boolean losesComparator(Object saved, Object copy) {
         Object before = comparator(saved);
-        if (before == null || this.untyped != null) {
+        if (before == null || this.call != null) {
             return false;
         }
         Object after = comparator(copy);
@@ -271,8 +288,8 @@ final class ValueComparison {
 
     private @Nullable Difference otherClass(Object saved, Object copy) {
         boolean losesNanos = saved instanceof java.sql.Timestamp time && time.getNanos() % 1_000_000 != 0;
-        if (this.untyped != null && ValueLayout.isOfJdk(copy.getClass()) && !(losesNanos && copy instanceof Date)) {
-            return ValueLayout.isOfJdk(saved.getClass()) ? null : this.untyped.apply(saved);
+        if (this.call != null && ValueLayout.isOfJdk(copy.getClass()) && !(losesNanos && copy instanceof Date)) {
+            return ValueLayout.isOfJdk(saved.getClass()) ? null : this.call.untyped().apply(saved);
         }
         return new Difference("", "is a " + saved.getClass().getTypeName() + " but would be read back as a "
                 + copy.getClass().getTypeName() + ". "

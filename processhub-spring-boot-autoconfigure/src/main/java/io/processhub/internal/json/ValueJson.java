@@ -203,6 +203,16 @@ public final class ValueJson {
     }
 
     /**
+     * Return whether a value is an enum constant that can only be read as its declared
+     * type if it was also written as that type.
+     */
+    public boolean needsDeclaredType(@Nullable Object value, Type declared) {
+        return value instanceof Enum<?> constant && declared instanceof Class<?> type && type.isInterface()
+                && SealedTypeIntrospector.ofConstant(type,
+                        this.mapper.valueToTree(constant).stringValue(null)) != constant.getDeclaringClass();
+    }
+
+    /**
      * Serialize a value of the given declared type.
      * @throws JacksonException if it cannot be serialized, or would lose data
      */
@@ -229,10 +239,10 @@ public final class ValueJson {
         try {
             return this.check.findLoss(value, json.get(), (current) -> text(format, current, declared),
                     (text) -> this.stored.readValue(text, type(type)),
-                    (part) -> (part == value) ? null
-                            : KotlinTypes.lacksArguments(declared, part)
+                    new ValueComparison.Call(declared != Object.class,
+                            (part) -> (part == value) ? null : KotlinTypes.lacksArguments(declared, part)
                                     ? new ValueComparison.Difference("", KotlinTypes.NOTHING)
-                                    : findLoss(format, part, Object.class, () -> text(format, part, Object.class)));
+                                    : findLoss(format, part, Object.class, () -> text(format, part, Object.class))));
         }
         catch (JacksonException ex) {
             // The receiver may declare another type, and reports JSON that it cannot
@@ -320,12 +330,16 @@ public final class ValueJson {
         }
         try {
             String erased = writer.withAttribute(GenericSubtypes.ERASE, true).writeValueAsString(content);
-            return (erased.equals(json) || text(this.mapper, read(erased, declared), declared).equals(json)) ? erased
-                    : json;
+            return (erased.equals(json) || arrival(erased, declared).equals(arrival(json, declared))) ? erased : json;
         }
         catch (JacksonException ex) {
             return json;
         }
+    }
+
+    /** Describe the value that JSON is read as, whatever the order of its sets. */
+    private String arrival(String json, Type declared) {
+        return CanonicalArguments.canonical(tree(text(this.mapper, read(json, declared), declared)), true);
     }
 
     /** Serialize the arguments of a stored message, which omit computed values. */
@@ -364,6 +378,11 @@ public final class ValueJson {
      * @throws JacksonException if the JSON does not match the type
      */
     public @Nullable Object read(String json, Type type) {
+        if (type instanceof Class<?> raw && raw.isEnum()
+                && json.startsWith("[\"" + SealedTypeIntrospector.id(raw) + "\",")) {
+            // The writer has declared the constant as its sealed type.
+            return read(tree(json).path(1).toString(), type);
+        }
         boolean isNull = this.plain && type == Object.class && json.equals("null");
         return (isNull || isVoid(type)) ? null
                 : this.check.read((reader) -> reader.readValue(json), type(type), () -> tree(json), false);

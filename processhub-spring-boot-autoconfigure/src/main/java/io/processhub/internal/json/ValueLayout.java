@@ -2,6 +2,7 @@ package io.processhub.internal.json;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.lang.reflect.TypeVariable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,6 +32,8 @@ import tools.jackson.databind.ser.impl.UnknownSerializer;
 import tools.jackson.databind.ser.jdk.StaticListSerializerBase;
 import tools.jackson.databind.ser.std.StdContainerSerializer;
 
+import org.springframework.core.KotlinDetector;
+
 /**
  * Describes which parts of a class a JSON round trip is expected to preserve.
  *
@@ -50,6 +53,16 @@ record ValueLayout(boolean custom, boolean exact, List<Part> parts, Set<String> 
      * @param ignored the properties of the field's value that the field excludes
      */
     record Part(Field field, String name, @Nullable AnnotatedMember accessor, Set<String> ignored) {
+
+        /**
+         * Return whether the field holds the content of a Kotlin value class without a
+         * type. The getter of such a field has a hash in its name.
+         */
+        boolean isUntypedValueClass() {
+            return this.field.getType() == Object.class && this.accessor != null
+                    && this.accessor.getName().contains("-");
+        }
+
     }
 
     static boolean isOfJdk(Class<?> type) {
@@ -60,6 +73,11 @@ record ValueLayout(boolean custom, boolean exact, List<Part> parts, Set<String> 
         ValueSerializer<?> serializer = GenericSubtypes.unwrap(context.findValueSerializer(type));
         boolean container = serializer instanceof StdContainerSerializer
                 || serializer instanceof StaticListSerializerBase;
+        Field content = KotlinDetector.isInlineClass(type) ? KotlinTypes.content(type) : null;
+        if (content != null && content.getGenericType() instanceof TypeVariable
+                && KotlinTypes.isWrittenAsContent(serializer) && content.trySetAccessible()) {
+            return new ValueLayout(true, true, List.of(new Part(content, content.getName(), null, Set.of())), Set.of());
+        }
         if (type.isHidden()
                 || !(container || serializer instanceof BeanSerializerBase || serializer instanceof UnknownSerializer
                         || serializer instanceof LossySerializationGuard.RejectingSerializer)) {

@@ -14,7 +14,8 @@ public sealed interface CallResult {
 
     /** Return the result of a method, which is serialized unless it is immutable. */
     static CallResult of(@Nullable Object value, Type declared, ValueJson json) {
-        return json.areShared(value) ? new Shared(value) : written(value, declared, json);
+        return (json.areShared(value) && !json.needsDeclaredType(value, declared)) ? new Shared(value)
+                : written(value, declared, json);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.processhub.internal.json;
 
 import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -62,12 +63,43 @@ class KotlinTypesTest {
             .hasMessageContaining("Declare its actual type");
     }
 
-    /** The sender of {@code tell} does not know the receiver's declaration. */
     @Test
-    void undeclaredValueIsWrittenWithTheBoundOfItsParameter() {
-        Object[] values = { new Either.Blocked<>(new Door.Open(1)) };
-        Type[] received = { ResolvableType.forClassWithGenerics(Either.class, Door.class, Long.class).getType() };
-        assertThat(JSON.readAll(JSON.writeAll(values, new Type[] { Object.class }), received, false)).isEqualTo(values);
+    void valueClassWithUntypedContentIsRejectedOnlyIfThatWouldChange() {
+        StateCodec states = new StateCodec(new JsonStateSerializer(), 1000);
+        Object texts = KotlinTypeSamplesKt.getWrappedTexts();
+        assertThat(states.read(KEY, "{\"wrapper\":[\"a\"]}".getBytes(StandardCharsets.UTF_8), Wrapping.class))
+            .isEqualTo(texts);
+        assertArrivesUndeclared(texts, Wrapping.class);
+        for (Object mail : List.of(KotlinTypeSamplesKt.getWrappedMail(), KotlinTypeSamplesKt.getBoxedMail())) {
+            assertThatThrownBy(() -> JSON.write(mail, mail.getClass())).hasMessageContaining("Use a data class");
+            assertThatThrownBy(() -> states.write(KEY, mail, mail.getClass())).hasMessageContaining("Use a data class");
+        }
+        assertThatThrownBy(() -> JSON.write(KotlinTypeSamplesKt.getWrappedMail(), Object.class))
+            .hasMessageContaining("Use a data class");
+    }
+
+    @Test
+    void undeclaredValueArrivesAsTheReceiverDeclaresIt() {
+        assertArrivesUndeclared(new Either.Blocked<>(new Door.Open(1)), generic(Either.class, Door.class, Long.class));
+        assertArrivesUndeclared(new Either.Failed<>(KotlinValues.DATA_CLASS),
+                generic(Either.Failed.class, KotlinValues.DATA_CLASS.getClass()));
+        for (Contact contact : KotlinTypeSamplesKt.getContacts()) {
+            assertArrivesUndeclared(contact, contact.getClass());
+            assertArrivesUndeclared(contact, Contact.class);
+            assertArrivesUndeclared(List.of(contact), generic(List.class, contact.getClass()));
+            assertArrivesUndeclared(List.of(contact), generic(List.class, Contact.class));
+            assertThat(JSON.read(JSON.write(contact, contact.getClass()), contact.getClass())).isEqualTo(contact);
+        }
+    }
+
+    /** The sender of {@code tell} does not know the receiver's declaration. */
+    private static void assertArrivesUndeclared(Object value, Type received) {
+        String json = JSON.writeAll(new Object[] { value }, new Type[] { Object.class });
+        assertThat(JSON.readAll(json, new Type[] { received }, false)).containsExactly(value);
+    }
+
+    private static Type generic(Class<?> type, Class<?>... arguments) {
+        return ResolvableType.forClassWithGenerics(type, arguments).getType();
     }
 
     private static Stream<Sample> nestings(Sample sample) {

@@ -1,6 +1,7 @@
 package io.processhub.internal.json;
 
 import java.lang.reflect.Type;
+import java.util.HashSet;
 import java.util.List;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
@@ -8,7 +9,9 @@ import com.fasterxml.jackson.annotation.JsonFormat.Shape;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.processhub.ChildKey;
+import io.processhub.HubEntity;
 import io.processhub.internal.state.StateCodec;
+import io.processhub.test.ChildTestKit;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.core.ParameterizedTypeReference;
@@ -46,6 +49,16 @@ class SealedSubtypesTest {
     }
 
     @Test
+    void constantArrivesAsAReply() {
+        try (ChildTestKit kit = ChildTestKit.entity(Echo.class, "1").start()) {
+            for (Status status : List.of(Http.OK, Http.GONE, Job.DONE, Job.BUSY, Payment.SETTLED, Payment.GONE)) {
+                assertThat(kit.client(Reporter.class).report(status)).isEqualTo(status);
+                assertThat(JSON.read(JSON.write(status, Status.class), status.getClass())).isEqualTo(status);
+            }
+        }
+    }
+
+    @Test
     void constantThatWasStoredWithoutTypeIdOpens() {
         assertThat(JSON.write(Http.OK, Status.class)).isEqualTo("\"OK\"");
         assertThat(JSON.read("\"OK\"", Status.class)).isEqualTo(Http.OK);
@@ -71,6 +84,26 @@ class SealedSubtypesTest {
             .isEqualTo("[{'@type':'Bounded','value':{'@type':'Partial','percent':1}}]");
     }
 
+    @Test
+    void argumentKeepsThatJsonIfReadingReordersIt() {
+        Type type = new ParameterizedTypeReference<Reply<Status>>() {
+        }.getType();
+        HashSet<Integer> ids = HashSet.newHashSet(1000);
+        ids.addAll(List.of(2, 17));
+        assertThat(argument(new Batch<>(Http.OK, ids), type))
+            .isEqualTo("[{'@type':'Batch','value':'OK','ids':[2,17]}]");
+    }
+
+    /** Earlier releases could pass these constants only within a JVM. */
+    @Test
+    void constantKeepsTheFingerprintOfItsText() {
+        Type[] types = { Status.class };
+        for (Status status : List.of(Job.BUSY, Payment.SETTLED, Payment.GONE)) {
+            assertThat(CanonicalArguments.canonical(JSON.tree(JSON.writeAll(new Object[] { status }, types)), types))
+                .isEqualTo("[" + JSON.write(status, status.getClass()) + "]");
+        }
+    }
+
     private static String argument(Object value, Type type) {
         return JSON.writeAll(new Object[] { value }, new Type[] { type })
             .replace("SealedSubtypesTest$", "")
@@ -88,6 +121,22 @@ class SealedSubtypesTest {
         assertThat(JSON.readAll(JSON.writeAll(new Object[] { value }, types), types, false)).containsExactly(value);
     }
 
+    interface Reporter {
+
+        Status report(Status status);
+
+    }
+
+    @HubEntity("echo")
+    static class Echo implements Reporter {
+
+        @Override
+        public Status report(Status status) {
+            return status;
+        }
+
+    }
+
     sealed interface Reply<T> {
 
     }
@@ -96,6 +145,10 @@ class SealedSubtypesTest {
     }
 
     record Bounded<T extends Status>(T value) implements Reply<T> {
+    }
+
+    @SuppressWarnings("NonApiType")
+    record Batch<T>(T value, HashSet<Integer> ids) implements Reply<T> {
     }
 
     record Formatted(@JsonFormat(shape = Shape.OBJECT) Reply<String> object,

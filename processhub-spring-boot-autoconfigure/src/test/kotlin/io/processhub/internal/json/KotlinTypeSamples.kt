@@ -65,6 +65,9 @@ sealed interface Contact {
     @JvmInline
     value class Post(val mail: Mail) : Contact
 
+    @JvmInline
+    value class Aliases(val all: List<String>) : Contact
+
 }
 
 enum class Channel : Contact {
@@ -99,6 +102,17 @@ class Hidden(count: Int) {
 
 /** The JVM declares these properties with their underlying types. */
 data class Unboxed(val time: Duration, val count: UInt, val mails: Mails, val door: Door, val until: Duration?)
+
+/** The JVM declares this property as `Object`. */
+data class Wrapping<T>(val wrapper: Wrapper<T>)
+
+val wrappedTexts = Wrapping(Wrapper(listOf("a")))
+
+val wrappedMail = Wrapping(Wrapper(Mail("a")))
+
+val boxedMail: Any = Wrapper(Mail("a"))
+
+val contacts: List<Contact> = listOf(Contact.Phone("1"), Contact.Post(Mail("a")), Contact.Aliases(listOf("Contact\$Aliases", "b")))
 
 data class Outcome(val result: Result<Int>)
 
