@@ -31,16 +31,10 @@ public final class CanonicalArguments {
     /** Return the text for arguments of the given types. */
     public static String canonical(JsonNode args, Type[] types) {
         return IntStream.range(0, Math.min(types.length, args.size()))
-            .mapToObj((i) -> canonical(withoutEnumId(args.get(i), types[i]),
+            .mapToObj((i) -> canonical(args.get(i),
                     args.get(i).isContainer() && UNORDERED.get(ResolvableType.forType(types[i]))))
             .toList()
             .toString();
-    }
-
-    /** Earlier versions wrote no type ID for a constant of a sealed type. */
-    private static JsonNode withoutEnumId(JsonNode arg, Type type) {
-        return (arg.isArray() && arg.size() == 2 && type instanceof Class<?> sealed
-                && SealedTypeIntrospector.isEnum(sealed, arg.get(0).asString(""))) ? arg.get(1) : arg;
     }
 
     static String canonical(JsonNode node, boolean unordered) {

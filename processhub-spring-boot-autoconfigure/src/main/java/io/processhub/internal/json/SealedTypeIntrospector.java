@@ -83,11 +83,6 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
                 : List.of();
     }
 
-    /** Return whether a type ID of a sealed type names an enum. */
-    static boolean isEnum(Class<?> type, String id) {
-        return needsTypeId(type) && kinds(type).anyMatch((kind) -> kind.isEnum() && id(kind).equals(id));
-    }
-
     static String id(Class<?> kind) {
         JsonTypeName chosen = kind.getAnnotation(JsonTypeName.class);
         return (chosen != null) ? chosen.value() : StringUtils.unqualify(kind.getName());

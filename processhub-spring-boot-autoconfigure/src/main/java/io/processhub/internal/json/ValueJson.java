@@ -203,16 +203,6 @@ public final class ValueJson {
     }
 
     /**
-     * Return whether a value is an enum constant that can only be read as its declared
-     * type if it was also written as that type.
-     */
-    public boolean needsDeclaredType(@Nullable Object value, Type declared) {
-        return value instanceof Enum<?> constant && declared instanceof Class<?> type && type.isInterface()
-                && SealedTypeIntrospector.ofConstant(type,
-                        this.mapper.valueToTree(constant).stringValue(null)) != constant.getDeclaringClass();
-    }
-
-    /**
      * Serialize a value of the given declared type.
      * @throws JacksonException if it cannot be serialized, or would lose data
      */
@@ -378,11 +368,6 @@ public final class ValueJson {
      * @throws JacksonException if the JSON does not match the type
      */
     public @Nullable Object read(String json, Type type) {
-        if (type instanceof Class<?> raw && raw.isEnum()
-                && json.startsWith("[\"" + SealedTypeIntrospector.id(raw) + "\",")) {
-            // The writer has declared the constant as its sealed type.
-            return read(tree(json).path(1).toString(), type);
-        }
         boolean isNull = this.plain && type == Object.class && json.equals("null");
         return (isNull || isVoid(type)) ? null
                 : this.check.read((reader) -> reader.readValue(json), type(type), () -> tree(json), false);

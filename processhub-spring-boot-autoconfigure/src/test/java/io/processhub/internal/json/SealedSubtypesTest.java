@@ -10,13 +10,16 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.processhub.ChildKey;
 import io.processhub.HubEntity;
+import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.test.ChildTestKit;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.module.SimpleModule;
 
 import org.springframework.core.ParameterizedTypeReference;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests the generic subtypes and the enum constants of sealed types. */
 class SealedSubtypesTest {
@@ -48,14 +51,16 @@ class SealedSubtypesTest {
         }
     }
 
+    /** A caller can ask for any type, and receives the constant's text. */
     @Test
-    void constantArrivesAsAReply() {
+    void constantIsReturnedAsItsTextAndFailsIfThatIsAmbiguous() {
         try (ChildTestKit kit = ChildTestKit.entity(Echo.class, "1").start()) {
-            for (Status status : List.of(Http.OK, Http.GONE, Job.DONE, Job.BUSY, Payment.SETTLED, Payment.GONE)) {
-                assertThat(kit.client(Reporter.class).report(status)).isEqualTo(status);
-                assertThat(JSON.read(JSON.write(status, Status.class), status.getClass())).isEqualTo(status);
-            }
+            Reporter reporter = kit.client(Reporter.class);
+            assertThat(List.of(Http.OK, Job.BUSY, Payment.SETTLED)).allMatch((one) -> reporter.report(one).equals(one));
+            assertThatThrownBy(() -> reporter.report(Payment.GONE)).hasMessageContaining("the call was executed");
         }
+        assertThat(CallResult.of(Job.BUSY, Status.class, ValueJson.of(List.of(new SimpleModule()))))
+            .isEqualTo(new CallResult.Serialized("\"Busy\""));
     }
 
     @Test
@@ -92,16 +97,6 @@ class SealedSubtypesTest {
         ids.addAll(List.of(2, 17));
         assertThat(argument(new Batch<>(Http.OK, ids), type))
             .isEqualTo("[{'@type':'Batch','value':'OK','ids':[2,17]}]");
-    }
-
-    /** Earlier releases could pass these constants only within a JVM. */
-    @Test
-    void constantKeepsTheFingerprintOfItsText() {
-        Type[] types = { Status.class };
-        for (Status status : List.of(Job.BUSY, Payment.SETTLED, Payment.GONE)) {
-            assertThat(CanonicalArguments.canonical(JSON.tree(JSON.writeAll(new Object[] { status }, types)), types))
-                .isEqualTo("[" + JSON.write(status, status.getClass()) + "]");
-        }
     }
 
     private static String argument(Object value, Type type) {
