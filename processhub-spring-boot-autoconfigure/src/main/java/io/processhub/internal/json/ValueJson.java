@@ -203,6 +203,23 @@ public final class ValueJson {
     }
 
     /**
+     * Return the type as which a reply is written. An enum constant is written as plain
+     * text, because the caller may ask for its enum or for a string, unless that text
+     * would be read as another constant.
+     */
+    public Type replyType(@Nullable Object value, Type declared) {
+        if (!(value instanceof Enum && declared instanceof Class<?> type && type.isInterface())) {
+            return declared;
+        }
+        try {
+            return value.equals(read(text(this.mapper, value, Object.class), declared)) ? Object.class : declared;
+        }
+        catch (JacksonException ex) {
+            return Object.class;
+        }
+    }
+
+    /**
      * Serialize a value of the given declared type.
      * @throws JacksonException if it cannot be serialized, or would lose data
      */

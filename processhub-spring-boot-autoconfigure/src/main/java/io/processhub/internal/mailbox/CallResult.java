@@ -14,10 +14,7 @@ public sealed interface CallResult {
 
     /** Return the result of a method, which is serialized unless it is immutable. */
     static CallResult of(@Nullable Object value, Type declared, ValueJson json) {
-        // An enum constant has no type ID, because the caller may ask for its enum or
-        // text.
-        Type type = (value instanceof Enum && declared instanceof Class) ? Object.class : declared;
-        return json.areShared(value) ? new Shared(value) : written(value, type, json);
+        return json.areShared(value) ? new Shared(value) : written(value, json.replyType(value, declared), json);
     }
 
     /**

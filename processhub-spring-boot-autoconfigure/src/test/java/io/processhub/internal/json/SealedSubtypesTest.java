@@ -64,6 +64,13 @@ class SealedSubtypesTest {
     }
 
     @Test
+    void serializedReplyIsNotReadAsAnotherConstant() {
+        ValueJson json = ValueJson.of(List.of(new SimpleModule()));
+        CallResult.Serialized reply = (CallResult.Serialized) CallResult.of(Job.DONE, Status.class, json);
+        assertThat(json.read(reply.json(), Status.class)).isEqualTo(Job.DONE);
+    }
+
+    @Test
     void constantThatWasStoredWithoutTypeIdOpens() {
         assertThat(JSON.write(Http.OK, Status.class)).isEqualTo("\"OK\"");
         assertThat(JSON.read("\"OK\"", Status.class)).isEqualTo(Http.OK);
