@@ -82,6 +82,7 @@ final class Architecture {
         Map<String, List<String>> table = new LinkedHashMap<>();
         table.put("", List.of());
         table.put("time", List.of());
+        table.put("size", List.of());
         DECISIONS.forEach((name) -> table.put(name, List.of("")));
         table.put("protocol", List.of("", "distribution", "restart"));
         table.put("quorum", List.of("", "protocol"));
@@ -132,7 +133,7 @@ final class Architecture {
         table.put("actuate", List.of("", "restart", "runtime", "store", "state", "protocol", "monitor", "mailbox",
                 "entity", "message", "query", "hub", "schedule", "metrics"));
         table.replaceAll((_, used) -> used.contains("runtime") ? with(used, "logging") : used);
-        table.replaceAll((name, used) -> (name.isEmpty() || name.equals("time")) ? used : with(used, "time"));
+        table.replaceAll((name, used) -> Set.of("", "time", "size").contains(name) ? used : with(used, "time", "size"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
         table.put("autoconfigure", List.copyOf(table.keySet()));
         table.put("test", List.copyOf(table.keySet()));

@@ -1,17 +1,26 @@
 package io.processhub.support;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +33,11 @@ public final class DatabaseEndpoint implements AutoCloseable {
 
     private final String url;
 
+    private final AtomicInteger connections = new AtomicInteger();
+
     private volatile Host host;
+
+    private volatile Duration latency = Duration.ZERO;
 
     private volatile @Nullable String pauseAt;
 
@@ -34,6 +47,57 @@ public final class DatabaseEndpoint implements AutoCloseable {
 
         Host(String url) {
             this(URI.create(url.substring("jdbc:".length())).getPort(), new AtomicBoolean());
+        }
+
+    }
+
+    /** Reads ahead, and releases each packet when its delay has passed. */
+    private static final class LateStream extends InputStream {
+
+        private final BlockingQueue<Packet> packets = new LinkedBlockingQueue<>(256);
+
+        private ByteBuffer current = ByteBuffer.allocate(0);
+
+        private record Packet(ByteBuffer bytes, long due) {
+        }
+
+        LateStream(InputStream source, Supplier<Duration> latency) {
+            start(() -> {
+                byte[] buffer = new byte[1 << 16];
+                try {
+                    for (int count = source.read(buffer); count > 0; count = source.read(buffer)) {
+                        this.packets.put(new Packet(ByteBuffer.wrap(Arrays.copyOf(buffer, count)),
+                                System.nanoTime() + latency.get().toNanos()));
+                    }
+                }
+                finally {
+                    this.packets.put(new Packet(ByteBuffer.allocate(0), System.nanoTime()));
+                }
+                return true;
+            });
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return (read(one, 0, 1) < 0) ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            try {
+                if (!this.current.hasRemaining()) {
+                    Packet packet = this.packets.take();
+                    TimeUnit.NANOSECONDS.sleep(packet.due() - System.nanoTime());
+                    this.current = packet.bytes();
+                }
+            }
+            catch (InterruptedException ex) {
+                throw new IOException(ex);
+            }
+            int count = Math.min(length, this.current.remaining());
+            this.current.get(buffer, offset, count);
+            return (count > 0) ? count : -1;
         }
 
     }
@@ -68,9 +132,10 @@ public final class DatabaseEndpoint implements AutoCloseable {
             Thread.sleep(100);
         }
         Host target = this.host;
+        this.connections.incrementAndGet();
         try (Socket database = new Socket(InetAddress.getLoopbackAddress(), target.port())) {
-            start(() -> forward(client, database, target));
-            return forward(database, client, target);
+            start(() -> forward(client.getInputStream(), database, target));
+            return forward(new LateStream(database.getInputStream(), () -> this.latency), client, target);
         }
         finally {
             if (!target.vanished().get()) {
@@ -79,11 +144,11 @@ public final class DatabaseEndpoint implements AutoCloseable {
         }
     }
 
-    private boolean forward(Socket from, Socket to, Host target) throws IOException {
+    private boolean forward(InputStream from, Socket to, Host target) throws IOException {
         to.setTcpNoDelay(true);
         byte[] buffer = new byte[1 << 16];
         int count;
-        while ((count = from.getInputStream().read(buffer)) > 0 && !target.vanished().get()) {
+        while ((count = from.read(buffer)) > 0 && !target.vanished().get()) {
             String trigger = this.pauseAt;
             if (trigger != null && new String(buffer, 0, count, StandardCharsets.ISO_8859_1).contains(trigger)) {
                 this.pauseAt = null;
@@ -96,6 +161,16 @@ public final class DatabaseEndpoint implements AutoCloseable {
             to.close();
         }
         return true;
+    }
+
+    /** Deliver every response this much later, without limiting the throughput. */
+    public void delayResponses(Duration delay) {
+        this.latency = delay;
+    }
+
+    /** Return how many connections have been opened. */
+    public int connections() {
+        return this.connections.get();
     }
 
     /** Return the URL, which sets no timeout. */
