@@ -178,11 +178,12 @@
                 <include>io/processhub/support/JvmCluster.java</include>
                 <include>io/processhub/support/MariaDbServer.java</include>
                 <include>io/processhub/support/MySqlServer.java</include>
+                <include>io/processhub/support/NetworkDelay.java</include>
                 <include>io/processhub/support/PostgresServer.java</include>
                 <include>io/processhub/support/Prerequisites.java</include>
                 <include>io/processhub/support/PreviousRelease.java</include>
                 <include>io/processhub/support/SmallSizes.java</include>
-                                <include>io/processhub/support/TestApplications.java</include>
+                <include>io/processhub/support/TestApplications.java</include>
                 <include>io/processhub/support/TestCluster.java</include>
                 <include>io/processhub/support/TestDatabase.java</include>
                 <include>io/processhub/support/TestDefaultsExtension.java</include>
