@@ -269,6 +269,10 @@ final class LocalChild {
         this.overdue = true;
     }
 
+    boolean isOverdue() {
+        return this.overdue;
+    }
+
     /** Return whether the child has not ended within its grace period. */
     boolean isStuck() {
         return this.phase == ChildPhase.STOPPING && this.overdue;

@@ -35,6 +35,13 @@ final class Restarts {
      */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
+    /**
+     * How many children are reported as starting at a time, unless no start completes.
+     * Children start in order, so the later ones mostly wait for a processor or for their
+     * state. Two more writes for each of them would prolong that wait.
+     */
+    private static final int MIN_MARKS = 8;
+
     /** The minimum time after which a restarted child is considered to have recovered. */
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
@@ -59,7 +66,11 @@ final class Restarts {
 
     private final Duration retryDelay;
 
+    /** The children that were starting at the last check, oldest first. */
     private final SequencedSet<ChildKey> starting = new LinkedHashSet<>();
+
+    /** How many of them the next check may report. */
+    private int marks = MIN_MARKS;
 
     /**
      * The child types for which the warning about an immediately returning {@code run}
@@ -88,16 +99,18 @@ final class Restarts {
 
     private void markSlow() {
         begin();
+        int marked = 0;
         for (ChildKey key : new ArrayList<>(this.starting)) {
             LocalChild child = this.children.get(key);
             if (child == null || !child.isStarting()) {
                 this.starting.remove(key);
             }
-            else {
+            else if (!child.isOverdue() && (child.phase() == ChildPhase.QUEUED || marked++ < this.marks)) {
                 child.markOverdue();
                 this.member.work().soon(key);
             }
         }
+        this.marks = (marked > this.marks) ? 2 * this.marks : MIN_MARKS;
         this.children.all().filter(LocalChild::isStarting).forEach((child) -> this.starting.add(child.key()));
     }
 
@@ -108,6 +121,7 @@ final class Restarts {
             child.markUp(this.member.now());
             if (this.starting.remove(signal.key())) {
                 this.member.work().soon(signal.key());
+                this.marks = MIN_MARKS;
             }
             if (child.hasRecovered(signal.incarnation())) {
                 this.member.later(RECOVERY, () -> runsAgain(child, signal.incarnation()));
