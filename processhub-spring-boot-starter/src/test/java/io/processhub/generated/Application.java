@@ -17,6 +17,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import com.zaxxer.hikari.HikariDataSource;
+import io.processhub.HookRegistry;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.StateLostEvent;
@@ -30,6 +31,8 @@ import io.processhub.internal.message.MessageEncoder;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.support.CommandServer;
+import io.processhub.support.NetworkDelay;
+import io.processhub.support.SmallSizes;
 import org.slf4j.LoggerFactory;
 
 import org.springframework.beans.factory.ObjectProvider;
@@ -49,6 +52,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.transaction.support.TransactionCallback;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -58,7 +62,7 @@ import org.springframework.transaction.support.TransactionTemplate;
         DataSourceAutoConfiguration.class, DataSourceTransactionManagerAutoConfiguration.class,
         JdbcTemplateAutoConfiguration.class, TransactionAutoConfiguration.class, HibernateJpaAutoConfiguration.class })
 @Import({ Worker.class, Children.PlainAccount.class, Children.TransactionalAccount.class, Children.Job.class,
-        Children.Hanging.class })
+        Children.Hanging.class, Children.CrowdReceiver.class, Children.GroupedReceiver.class })
 class Application {
 
     /** Code that runs on a member. It is serialized if that is another JVM. */
@@ -71,6 +75,9 @@ class Application {
     final Journal journal;
 
     final Map<String, StateWatch> watches = new ConcurrentHashMap<>();
+
+    /** Used only if the member has its own JVM. */
+    final NetworkDelay network = new NetworkDelay();
 
     private final ObjectProvider<TransactionTemplate> transactions;
 
@@ -101,6 +108,10 @@ class Application {
     }
 
     static void main(String[] arguments) throws IOException {
+        String sizes = new SimpleCommandLinePropertySource(arguments).getProperty("test.small-sizes");
+        if (sizes != null) {
+            SmallSizes.inJvm(Long.parseLong(sizes));
+        }
         CommandServer.run(new SpringApplicationBuilder(Application.class), arguments, (words, context) -> {
             try (var in = new ObjectInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(words[0])))) {
                 return execute((Request) in.readObject(), context);
@@ -129,6 +140,10 @@ class Application {
         return store.discardAll(store
             .list(StoredMessage.Status.PENDING, null, 10, (message) -> group.equals(MessageEncoder.groupOf(message)))
             .messages(), delivery.now());
+    }
+
+    HookRegistry hooks() {
+        return this.context.getBean(HookRegistry.class);
     }
 
     Object inTransaction(TransactionCallback<Object> action) {

@@ -23,7 +23,6 @@ import io.processhub.generated.Journal.Kind;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-import org.springframework.core.env.Environment;
 import org.springframework.transaction.annotation.Transactional;
 
 /** The application's entities, ordinary child and schedules. */
@@ -69,7 +68,7 @@ final class Children {
 
         void setAlarm(Instant time, Work work);
 
-        void touch();
+        void touch(Duration duration);
 
     }
 
@@ -153,8 +152,8 @@ final class Children {
         }
 
         @Override
-        public void touch() {
-            Worker.waitIf(true, Duration.ofMillis(30));
+        public void touch(Duration duration) {
+            Worker.waitIf(true, duration);
             this.parts.state().set(new History(history().done(), history().touches() + 1, history().alarm()));
         }
 
@@ -216,15 +215,12 @@ final class Children {
     }
 
     @HubEntity(value = "hanging", idleTimeout = "${test.idle-timeout}")
-    record Hanging(State<History> state, Worker worker, Environment environment) implements HangingApi {
-
-        static final String TIMEOUT = "processhub.messages.receivers.hanging.timeout";
+    record Hanging(State<History> state, Worker worker) implements HangingApi {
 
         @Override
         public void hang(Work work) {
             Runnable change = () -> this.state.set(this.state.orElse(History.NONE).with(work));
-            if (this.environment.containsProperty(TIMEOUT)
-                    && this.worker.journal().find(Kind.POSTPONED, work.id()).isEmpty()) {
+            if (this.worker.journal().find(Kind.POSTPONED, work.id()).isEmpty()) {
                 change.run();
                 this.worker.journal().add(Kind.POSTPONED, work.id(), "hangs");
                 while (!Thread.interrupted()) {
@@ -233,6 +229,39 @@ final class Children {
                 throw new IllegalStateException(Work.FAILURE);
             }
             this.worker.perform(work, "hanging", change);
+        }
+
+    }
+
+    public interface CrowdApi {
+
+        void receive(Work work);
+
+    }
+
+    /** The receivers of a {@link Crowd}, to which the features' limits do not apply. */
+    @HubEntity(value = "crowd", idleTimeout = "${test.idle-timeout}")
+    record CrowdReceiver(State<History> state, Worker worker) implements CrowdApi {
+
+        @Override
+        public void receive(Work work) {
+            this.worker.perform(work, "crowd", () -> this.state.set(this.state.orElse(History.NONE).with(work)));
+        }
+
+    }
+
+    public interface GroupedApi {
+
+        void receive(Work work);
+
+    }
+
+    @HubEntity(value = "grouped", idleTimeout = "${test.idle-timeout}")
+    record GroupedReceiver(State<History> state, Worker worker) implements GroupedApi {
+
+        @Override
+        public void receive(Work work) {
+            new CrowdReceiver(this.state, this.worker).receive(work);
         }
 
     }

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Uses one feature on one entity, and checks that its work progresses. */
 final class Client {
 
-    /** The maximum for all other waits of a slow method. */
+    /** The maximum for all other waits of a slow method, unless the plan delays calls. */
     private static final int SHORT_WAIT = 700;
 
     /**
@@ -34,8 +34,6 @@ final class Client {
     private final Random random;
 
     private boolean waitsLong;
-
-    private boolean avoidsPreviousRelease;
 
     private int count;
 
@@ -97,7 +95,8 @@ final class Client {
         // The hub's first transactions take another path, because its caches are empty.
         boolean longWait = this.waitsLong && this.rounds > 0;
         this.waitsLong &= !longWait;
-        long millis = !slow ? 0 : longWait ? LONG_WAIT : random(SHORT_WAIT);
+        long millis = !slow ? 0
+                : longWait ? LONG_WAIT : Math.max(random(SHORT_WAIT), plan().delay(Delay.Of.CALLS).toMillis());
         Work work = new Work(this.name + "#" + ++this.count + ".", this.target.access(), this.target.behavior(),
                 millis);
         audit().add(work);
@@ -120,16 +119,10 @@ final class Client {
         return this.run.audit();
     }
 
-    /** Send all further requests to a member that has the current API. */
-    void avoidPreviousRelease() {
-        this.avoidsPreviousRelease = plan().has(Event.PREVIOUS_RELEASE);
-    }
-
     private String send(Request request) {
         Instant begin = Instant.now();
-        String reply = this.run.members()
-            .execute(this.avoidsPreviousRelease ? this.run.lastingMember() : this.run.caller(this.random), request);
-        this.run.assertInTime("a reply to " + this.name + ": " + reply, begin);
+        String reply = this.run.members().execute(this.run.caller(this.random), request);
+        this.run.assertInTime("a reply to " + this.name + ": " + reply, begin, this.run.bound());
         if (reply.startsWith("error") && !plan().isDisruptive()) {
             assertThat(reply).as("a request of %s without a fault", this.name).contains(Work.FAILURE);
         }
@@ -190,6 +183,18 @@ final class Client {
             .isAfterOrEqualTo(Instant.ofEpochMilli(due.toEpochMilli()));
     }
 
+    /** Wait for work of a crowd, of which each tenth must progress like a single step. */
+    void awaitCommitsSteadily(List<Work> works, Instant due) {
+        for (int tenths = 1; tenths <= 10; tenths++) {
+            int wanted = works.size() * tenths / 10;
+            this.run.await(wanted + " messages of " + this.name + " are delivered", this.run.bound(1),
+                    () -> works.stream()
+                        .filter((work) -> !journal().find(Kind.RETURNED, work.id()).isEmpty())
+                        .count() >= wanted);
+        }
+        works.forEach((work) -> awaitCommit(work, due));
+    }
+
     void awaitCommitsInOrder(List<Work> works, Target receiver) {
         works.forEach((work) -> awaitCommit(work, Instant.EPOCH));
         assertThat(audit().read(Instant.now()).history(receiver)).as("the order of messages")
@@ -197,7 +202,7 @@ final class Client {
     }
 
     void await(String description, BooleanSupplier condition) {
-        this.run.await(description, condition);
+        this.run.await(description, this.run.bound(), condition);
     }
 
 }

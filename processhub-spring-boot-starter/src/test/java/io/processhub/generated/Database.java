@@ -38,6 +38,9 @@ final class Database implements AutoCloseable {
 
     private @Nullable DatabaseEndpoint endpoint;
 
+    /** Only the members connect through this, so that the audit stays fast. */
+    private @Nullable DatabaseEndpoint slowEndpoint;
+
     Database(AtomicReference<PostgresServer> primary, Plan plan) throws IOException {
         this.primary = primary;
         this.plan = plan;
@@ -49,6 +52,10 @@ final class Database implements AutoCloseable {
         if (plan.has(Event.SWITCHOVER)) {
             this.endpoint = new DatabaseEndpoint(primary.get().url());
             this.resources.add(this.endpoint);
+        }
+        if (plan.delay(Delay.Of.DATABASE).isPositive()) {
+            this.slowEndpoint = new DatabaseEndpoint(url());
+            this.resources.add(this.slowEndpoint);
         }
         this.pool.setJdbcUrl(url());
         this.pool.setMaximumPoolSize(1);
@@ -63,7 +70,24 @@ final class Database implements AutoCloseable {
         this.primary.get().jdbc().execute(sql);
     }
 
-    String url() {
+    String membersUrl() {
+        return (this.slowEndpoint != null) ? this.slowEndpoint.url() : url();
+    }
+
+    void delayResponses(Duration delay) {
+        if (this.slowEndpoint != null) {
+            this.slowEndpoint.delayResponses(delay);
+        }
+    }
+
+    /** Return how many connections the members have closed, if the database is slow. */
+    int closedConnections() {
+        return (this.slowEndpoint == null) ? 0 : this.slowEndpoint.connections() - this.primary.get()
+            .jdbc()
+            .queryForObject("select count(*) - 1 from pg_stat_activity where usename = ?", Integer.class, this.name);
+    }
+
+    private String url() {
         return ((this.endpoint != null) ? this.endpoint.url() : this.primary.get().url())
             .replace("/postgres?user=test", "/" + this.name + "?user=" + this.name)
             .replace("&connectTimeout=2", "") + (this.plan.has(Setting.SOCKET_TIMEOUT) ? "&socketTimeout=60" : "");

@@ -73,6 +73,19 @@ enum Event {
         return this.recovery.isPositive();
     }
 
+    /** Return whether a seed may combine this event with the magnitudes of a plan. */
+    boolean suits(Plan plan) {
+        return switch (this) {
+            case LONG_SNAPSHOT, LOST_CONNECTIONS, DATABASE_CRASH, SWITCHOVER -> true;
+            // That release stops working under some delays.
+            case PREVIOUS_RELEASE -> plan.all(Delay.class).isEmpty();
+            // The harnesses wait for Hazelcast's migrations, and for a start, only for a
+            // minute.
+            case LEAVE, DRAIN, KILL, SIGKILL -> plan.delay(Delay.Of.NETWORK).toMillis() <= 300;
+            case JOIN, PAUSE, PARTITION -> plan.latency().toMillis() <= 300;
+        };
+    }
+
     boolean removesMember() {
         return this == LEAVE || this == KILL || this == SIGKILL || this == PREVIOUS_RELEASE;
     }

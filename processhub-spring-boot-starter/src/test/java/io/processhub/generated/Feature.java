@@ -44,7 +44,8 @@ enum Feature {
 
     FUTURES((client, shared) -> {
         // A thread waits for the state of its child only up to the save timeout.
-        Target target = client.plan().has(Setting.LONG_WAITS) ? shared.sibling("futures") : shared;
+        Target target = (client.plan().has(Setting.LONG_WAITS) || client.plan().isSlow()) ? shared.sibling("futures")
+                : shared;
         Work work = client.work();
         client.callOnce(work, (hub, _) -> target.call(hub).performLater(work).thenApply((_) -> "").join());
     }),
@@ -116,18 +117,15 @@ enum Feature {
         assertThat(client.retry((hub, _) -> target.stored(hub).find(target.id()))).isEqualTo("Optional.empty");
     }),
 
-    /** The previous release rejects a state that has the field of a newer one. */
+    /** A state keeps the field of a newer version of the application. */
     UNKNOWN_FIELDS((client, shared) -> {
         List<Work> works = List.of(client.work(), client.work());
         Target target = shared.sibling("newer-" + works.getFirst().id());
-        boolean added = !client.plan().has(Event.PREVIOUS_RELEASE);
-        if (added) {
-            client.audit().store(target, "{\"done\":[],\"touches\":0,\"alarm\":null,\"added\":30}");
-        }
+        client.audit().store(target, "{\"done\":[],\"touches\":0,\"alarm\":null,\"added\":30}");
         client.retry((hub, _) -> target.call(hub, works.getFirst().id()).perform(works.getFirst()));
         client.request((hub, _) -> hub.send(target.message(works.getLast())));
         client.awaitCommitsInOrder(works, target);
-        assertThat(client.audit().storedJson(target).contains("\"added\":30")).isEqualTo(added);
+        assertThat(client.audit().storedJson(target)).contains("\"added\":30");
     }),
 
     /** Only the rows show a commit here, because the state is deleted at any time. */
@@ -171,8 +169,7 @@ enum Feature {
 
     MESSAGES_OF_CHILDREN((client, target) -> {
         List<Work> works = List.of(client.work(), client.work());
-        // In the previous release, a message could overtake a named one.
-        String name = (client.random(2) == 0 && !client.plan().has(Event.PREVIOUS_RELEASE)) ? "first" : null;
+        String name = (client.random(2) == 0) ? "first" : null;
         client.retry(Client
             .run((hub) -> target.sibling("sender").call(hub, works.getFirst().id()).forward(target.id(), works, name)));
         client.awaitCommitsInOrder(works, target);
@@ -229,14 +226,14 @@ enum Feature {
     /** With this feature, a limit applies to all messages of the run. */
     LIMITED_MESSAGES((client, target) -> {
         List<Work> works = Stream.generate(client::work).limit(3).toList();
-        client.request(Client.run((hub) -> works
-            .forEach((work) -> hub.send(target.sibling("limited-" + works.indexOf(work)).message(work)))));
+        List<Target> receivers = List.of(target, target.sibling("limited-1"), target.sibling("limited-2"));
+        client.request(Client
+            .run((hub) -> works.forEach((work) -> hub.send(receivers.get(works.indexOf(work)).message(work)))));
         works.forEach((work) -> client.awaitCommit(work, Instant.EPOCH));
     }),
 
     /** With this feature, each group has a limit of one message. */
     GROUPED_MESSAGES((client, target) -> {
-        client.avoidPreviousRelease();
         List<Work> works = Stream.generate(client::work).limit(3).toList();
         List<Integer> options = works.stream().map((_) -> (int) client.random(6)).toList();
         client.request(Client.run((hub) -> works.forEach((work) -> {
@@ -249,7 +246,6 @@ enum Feature {
     }),
 
     POSTPONED_MESSAGES((client, target) -> {
-        client.avoidPreviousRelease();
         Work work = client.work();
         long millis = client.random(1000);
         // A postponed limit delays all other work, so that is rare.
@@ -269,8 +265,6 @@ enum Feature {
 
     /** A pause ends by itself, or is resumed after one of its messages was discarded. */
     PAUSED_MESSAGES((client, target) -> {
-        client.avoidPreviousRelease();
-        boolean ignored = client.plan().has(Event.PREVIOUS_RELEASE);
         Work work = client.work();
         boolean resumed = client.random(2) == 0;
         Duration duration = resumed ? Duration.ofDays(1) : Duration.ofMillis(1500 + client.random(1000));
@@ -282,9 +276,7 @@ enum Feature {
                 Work discarded = client.work();
                 client.request((hub, _) -> hub.send(target.message(discarded).inGroup(work.id())));
                 client.retry((_, member) -> member.discard(work.id()));
-                if (!ignored) {
-                    client.audit().expectCommits(discarded, 0);
-                }
+                client.audit().expectCommits(discarded, 0);
             }
             client.request((hub, _) -> hub.send(target.message(work).inGroup(work.id())));
             Thread.sleep(client.random(700));
@@ -295,7 +287,7 @@ enum Feature {
                 client.retry((hub, _) -> hub.resumeMessages(MessageSelector.ofGroup(work.id())));
             }
         }
-        client.awaitCommit(work, ignored ? Instant.EPOCH : end);
+        client.awaitCommit(work, end);
     }),
 
     /** The first attempt hangs until its timeout. */

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
+import io.processhub.generated.Plan.Sizes;
 import io.processhub.support.PostgresServer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -49,6 +50,20 @@ class GeneratedApplicationTest {
     @Test
     void everyFeatureRunsInEachBuild() {
         assertThat(FIXED).flatMap((plan) -> plan.all(Feature.class)).contains(Feature.values());
+    }
+
+    /** Ten minutes are enough for about ten runs. */
+    @Test
+    void anyTenConsecutiveSeedsMeetEachKindOfMagnitude() {
+        List<Plan> plans = LongStream.range(0, 1000).mapToObj(Plan::of).toList();
+        for (int first = 0; first + 10 <= plans.size(); first++) {
+            assertThat(plans.subList(first, first + 10))
+                .anyMatch((plan) -> plan.delay(Delay.Of.DATABASE).toMillis() > 1000)
+                .anyMatch((plan) -> plan.isSlow() && plan.has(Crowd.MANY_RECEIVERS) && !plan.has(Sizes.SMALL_SIZES))
+                .anyMatch((plan) -> plan.delay(Delay.Of.CALLS).isPositive() && plan.has(Feature.LIMITED_MESSAGES))
+                .anyMatch((plan) -> plan.delay(Delay.Of.NETWORK).isPositive());
+        }
+        assertThat(plans).filteredOn((plan) -> plan.has(Sizes.SMALL_SIZES)).hasSizeBetween(450, 550);
     }
 
     @TestFactory

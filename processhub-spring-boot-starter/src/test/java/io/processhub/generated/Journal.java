@@ -37,6 +37,9 @@ final class Journal {
         /** A watch has received a state. */
         WATCHED,
 
+        /** A hook has received the event that it waits for. */
+        HOOKED,
+
         /** The hub has logged a warning, or published an event about a failure. */
         DISTURBED
 

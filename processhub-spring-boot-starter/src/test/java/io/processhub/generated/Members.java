@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -12,9 +13,12 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.generated.Application.Request;
 import io.processhub.support.JvmCluster;
+import io.processhub.support.NetworkDelay;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The numbered members of one run, in this JVM or in their own. */
 sealed interface Members extends AutoCloseable {
@@ -30,16 +34,19 @@ sealed interface Members extends AutoCloseable {
 
     void heal();
 
+    /** Set the round-trip time between the running members. */
+    void delayNetwork(Duration roundTrip);
+
     String execute(int member, Request request);
 
     @Override
     void close();
 
-    record Local(ClusterTestKit kit, Map<Integer, TestMember> members) implements Members {
+    record Local(ClusterTestKit kit, Map<Integer, TestMember> members, NetworkDelay network) implements Members {
 
         Local(List<String> properties) {
             this(TestApplications.kit(Application.class).properties(properties.toArray(String[]::new)),
-                    new ConcurrentHashMap<>());
+                    new ConcurrentHashMap<>(), new NetworkDelay());
         }
 
         @Override
@@ -68,12 +75,18 @@ sealed interface Members extends AutoCloseable {
         }
 
         @Override
+        public void delayNetwork(Duration roundTrip) {
+            this.network.setRoundTrip(roundTrip);
+        }
+
+        @Override
         public String execute(int member, Request request) {
             return Application.execute(request, this.members.get(member).context());
         }
 
         @Override
         public void close() {
+            this.network.close();
             this.kit.close();
         }
 
@@ -104,6 +117,16 @@ sealed interface Members extends AutoCloseable {
         @Override
         public void heal() {
             this.cluster.heal();
+        }
+
+        @Override
+        public void delayNetwork(Duration roundTrip) {
+            for (int running : this.cluster.running()) {
+                assertThat(execute(running, (_, member) -> {
+                    member.network.setRoundTrip(roundTrip);
+                    return "";
+                })).isEmpty();
+            }
         }
 
         @Override

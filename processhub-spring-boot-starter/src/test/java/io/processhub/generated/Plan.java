@@ -1,18 +1,24 @@
 package io.processhub.generated;
 
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An application and what happens to it. The seed selects a subset of each dimension, and
- * also determines the timing.
+ * An application and what happens to it. The seed selects a subset of each dimension,
+ * which includes magnitudes, and also determines the timing.
  */
 record Plan(long seed, List<Enum<?>> choices) {
+
+    private static final int KINDS = 5;
+
+    private static final int ALL = Integer.MAX_VALUE;
 
     /** How a method reaches the database. */
     enum Access {
@@ -45,22 +51,80 @@ record Plan(long seed, List<Enum<?>> choices) {
 
     }
 
+    enum Sizes {
+
+        /** The hub's pages, batches and caches hold one to three items. */
+        SMALL_SIZES
+
+    }
+
     static Plan of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        List<Enum<?>> choices = new ArrayList<>();
-        choices.addAll(subset(Feature.values(), 0.35, 1, random));
-        choices.addAll(subset(Behavior.values(), 0.45, 1, random));
-        choices.addAll(subset(Access.values(), 0.5, 1, random));
+        Plan magnitudes = new Plan(seed, magnitudes(seed, random));
+        long latency = magnitudes.latency().toMillis();
+        // The features take turns on an entity, so a slow run has time for only a few.
+        boolean narrow = magnitudes.isSlow();
+        Set<Enum<?>> choices = new LinkedHashSet<>();
+        choices
+            .addAll(atMost(!narrow ? ALL : (latency > 600) ? 2 : 3, subset(Feature.values(), 0.35, 1, random), random));
+        choices.addAll(atMost(narrow ? 1 : ALL, subset(Behavior.values(), 0.45, 1, random), random));
+        choices.addAll(atMost(narrow ? 1 : ALL, subset(Access.values(), 0.5, 1, random), random));
         choices.addAll(subset(Setting.values(), 0.65, 0, random));
-        if (random.nextDouble() < 0.45) {
+        if (narrow) {
+            choices.remove(Setting.LONG_WAITS);
+        }
+        // A crowd on a slow database takes long enough without an event.
+        if (Math.floorMod(seed, KINDS) != 0 && random.nextDouble() < ((latency > 300) ? 0.4 : 0.6)) {
             // Separate JVMs take several times as long, so they are rarer.
             boolean jvms = random.nextInt(4) == 0;
-            List<Event> events = new ArrayList<>(
-                    Stream.of(Event.values()).filter((event) -> jvms || !event.needsJvms()).toList());
-            Collections.shuffle(events, random);
-            choices.addAll(events.subList(0, random.nextInt(1, 4)));
+            List<Event> events = Stream.of(Event.values())
+                .filter((event) -> (jvms || !event.needsJvms()) && event.suits(magnitudes))
+                .toList();
+            choices.addAll(atMost(narrow ? 1 : random.nextInt(1, 4), events, random));
         }
-        return new Plan(seed, choices);
+        choices.addAll(magnitudes.choices);
+        return new Plan(seed, List.copyOf(choices));
+    }
+
+    /**
+     * Consecutive seeds take turns, because ten minutes are too few runs to leave the
+     * kinds of magnitude to chance.
+     */
+    private static List<Enum<?>> magnitudes(long seed, SplittableRandom random) {
+        int kind = Math.floorMod(seed, KINDS);
+        long turn = Math.floorDiv(seed, KINDS);
+        List<Enum<?>> choices = new ArrayList<>(switch (kind) {
+            case 0 -> List.of(inTurn(Delay.Of.DATABASE.choices().subList(2, 5), turn), Crowd.MANY_RECEIVERS);
+            case 1 -> List.of(inTurn(Delay.Of.CALLS.choices(), turn), Behavior.BUSY);
+            case 2 -> List.of(inTurn(Delay.Of.DATABASE.choices(), turn));
+            case 3 -> List.of(inTurn(Delay.Of.NETWORK.choices(), turn + 2));
+            default -> List.<Enum<?>>of();
+        });
+        // Permits are held during calls, and exchanged over the network.
+        if ((kind == 1 && turn % 3 != 0) || (kind == 3 && random.nextBoolean())) {
+            choices.add(Feature.LIMITED_MESSAGES);
+        }
+        if (kind != 0) {
+            choices.addAll(subset(Crowd.values(), 0.15, 0, random));
+            // This makes half of all seeds.
+            choices.addAll(subset(Sizes.values(), 5.0 / 8, 0, random));
+        }
+        if ((kind == 1 || kind == 3) && random.nextInt(5) == 0) {
+            choices.add(Delay.Of.DATABASE.choices().get(random.nextInt(3)));
+        }
+        return choices;
+    }
+
+    private static Delay inTurn(List<Delay> delays, long turn) {
+        return delays.get(Math.floorMod(turn, delays.size()));
+    }
+
+    private static <T> List<T> atMost(int limit, List<T> choices, SplittableRandom random) {
+        List<T> kept = new ArrayList<>(choices);
+        while (kept.size() > limit) {
+            kept.remove(random.nextInt(kept.size()));
+        }
+        return kept;
     }
 
     private static List<Enum<?>> subset(Enum<?>[] all, double probability, int minimum, SplittableRandom random) {
@@ -70,7 +134,8 @@ record Plan(long seed, List<Enum<?>> choices) {
 
     static Plan of(long seed, String names) {
         List<Enum<?>> all = Stream
-            .<Enum<?>[]>of(Feature.values(), Behavior.values(), Access.values(), Setting.values(), Event.values())
+            .<Enum<?>[]>of(Feature.values(), Behavior.values(), Access.values(), Setting.values(), Event.values(),
+                    Delay.values(), Crowd.values(), Sizes.values())
             .flatMap(Stream::of)
             .toList();
         return new Plan(seed,
@@ -88,6 +153,20 @@ record Plan(long seed, List<Enum<?>> choices) {
 
     <T> List<T> all(Class<T> dimension) {
         return this.choices.stream().filter(dimension::isInstance).map(dimension::cast).toList();
+    }
+
+    Duration delay(Delay.Of kind) {
+        return kind.choices().stream().filter(this::has).map(Delay::duration).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    /** Return the time for a round trip to the database and one to another member. */
+    Duration latency() {
+        return delay(Delay.Of.DATABASE).plus(delay(Delay.Of.NETWORK));
+    }
+
+    /** Return whether the simplest request takes about a second or more. */
+    boolean isSlow() {
+        return latency().plus(delay(Delay.Of.CALLS)).toMillis() >= 300;
     }
 
     /** Return whether the manual allows calls to fail and work to be repeated. */

@@ -8,8 +8,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,11 +22,14 @@ import io.processhub.generated.Application.Request;
 import io.processhub.generated.Plan.Access;
 import io.processhub.generated.Plan.Behavior;
 import io.processhub.generated.Plan.Setting;
+import io.processhub.generated.Plan.Sizes;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.JvmCluster;
 import io.processhub.support.PostgresServer;
 import io.processhub.support.PreviousRelease;
+import io.processhub.support.SmallSizes;
 import io.processhub.support.TestJvm;
+import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
 
@@ -40,6 +45,12 @@ final class Run implements AutoCloseable {
      * the features, a poll, and a retry that begins late. The rest is for a busy machine.
      */
     private static final Duration BOUND = Duration.ofSeconds(20);
+
+    /** To open a connection, find a message, and activate its receiver. */
+    private static final int ROUND_TRIPS_TO_BEGIN = 30;
+
+    /** For one transaction with the application's statements and the hub's. */
+    private static final int ROUND_TRIPS_PER_TURN = 10;
 
     private static final String LIMITED_TYPES = "processhub.messages.receivers.all.types=plain,transactional";
 
@@ -68,6 +79,11 @@ final class Run implements AutoCloseable {
      */
     private final int removed;
 
+    private final @Nullable SmallSizes sizes;
+
+    /** The rounds after which the clients of a slow run stop. */
+    private final Map<Client, Integer> lastRounds = new ConcurrentHashMap<>();
+
     private int started;
 
     /** The end of the last event, which lies in the future while one is in progress. */
@@ -86,6 +102,7 @@ final class Run implements AutoCloseable {
         this.audit = new Audit(plan, this.database, this.journal);
         List<Event> events = plan.all(Event.class);
         this.removed = (int) events.stream().filter(Event::removesMember).count();
+        this.sizes = plan.has(Sizes.SMALL_SIZES) ? SmallSizes.inJvm(plan.seed()) : null;
         this.members = events.stream().anyMatch(Event::needsJvms)
                 ? new Members.Jvms(new JvmCluster(directory, Application.class, 5,
                         List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"), properties(file)))
@@ -94,7 +111,7 @@ final class Run implements AutoCloseable {
 
     private List<String> properties(Path journal) {
         List<String> properties = new ArrayList<>(List.of("spring.main.web-application-type=none",
-                "spring.datasource.url=" + this.database.url(), "spring.datasource.hikari.minimum-idle=0",
+                "spring.datasource.url=" + this.database.membersUrl(), "spring.datasource.hikari.minimum-idle=0",
                 "spring.autoconfigure.exclude="
                         + (this.plan.has(Access.JPA) ? "" : HibernateJpaAutoConfiguration.class.getName()),
                 "processhub.durability.initialize-schema=always",
@@ -107,7 +124,24 @@ final class Run implements AutoCloseable {
                 "test.idle-timeout=" + (this.plan.has(Setting.SHORT_IDLE_TIMEOUT) ? "200ms" : "10m"),
                 // The manual names these for slow methods and for schedules.
                 "processhub.calls.blocked-after=1m", "logging.level.io.processhub.HubScheduled=error"));
-        properties.add("processhub.lease-duration=" + (this.plan.isDisruptive() ? "1s" : "5s"));
+        // A lease must outlast its renewal.
+        boolean shortLease = this.plan.isDisruptive() && this.plan.latency().toMillis() <= 300;
+        properties.add("processhub.lease-duration=" + (shortLease ? "1s" : "5s"));
+        // The timeouts for a statement and for loading an entity follow from this one. In
+        // a crowd, they include waiting for a connection and opening it.
+        Duration silence = this.plan.latency().multipliedBy(15);
+        if (!this.plan.all(Crowd.class).isEmpty() && silence.toSeconds() > 10) {
+            properties.add("processhub.cluster.silence-timeout=" + silence.toSeconds() + "s");
+        }
+        properties.add("processhub.messages.receivers.hanging.timeout="
+                + this.plan.latency().multipliedBy(ROUND_TRIPS_PER_TURN).plusSeconds(1).toMillis() + "ms");
+        if (this.plan.has(Crowd.MANY_GROUPS)) {
+            properties.addAll(List.of("processhub.messages.receivers.grouped.max-concurrent=20",
+                    "processhub.messages.receivers.grouped.max-concurrent-per-group=1"));
+        }
+        if (this.plan.has(Feature.GROUPED_MESSAGES)) {
+            properties.addAll(List.of(LIMITED_TYPES, "processhub.messages.receivers.all.max-concurrent-per-group=1"));
+        }
         if (this.plan.has(Event.PAUSE)) {
             properties.add("processhub.cluster.heartbeat-timeout=" + (this.plan.has(Setting.PRESET) ? "15s" : "5s"));
         }
@@ -119,12 +153,20 @@ final class Run implements AutoCloseable {
     }
 
     void verify() throws Exception {
-        boolean two = this.plan.has(Setting.SECOND_MEMBER)
+        boolean two = this.plan.has(Setting.SECOND_MEMBER) || this.plan.delay(Delay.Of.NETWORK).isPositive()
                 || this.plan.all(Event.class).stream().anyMatch(Event::needsSecondMember);
         while (this.started < this.removed + (two ? 2 : 1)) {
             join();
         }
         List<CompletableFuture<?>> loops = new ArrayList<>();
+        Target crowded = new Target("crowd", Access.NO_TRANSACTION, Behavior.INSTANT);
+        for (Crowd crowd : this.plan.all(Crowd.class).stream().sorted().toList()) {
+            loops.add(inBackground(crowd.prepare(new Client(this, crowd.name(), crowded, false))));
+        }
+        Instant begin = Instant.now();
+        int closedBefore = this.database.closedConnections();
+        this.database.delayResponses(this.plan.delay(Delay.Of.DATABASE));
+        delayNetwork();
         for (Behavior behavior : this.plan.all(Behavior.class)) {
             for (Access access : this.plan.all(Access.class)) {
                 loops.addAll(startClients(new Target(behavior + "-" + access, access, behavior)));
@@ -141,14 +183,22 @@ final class Run implements AutoCloseable {
             event.action.apply(this);
             this.calmSince = Instant.now();
         }
-        awaitRound();
+        // Without an event, no earlier round is in progress.
+        awaitRounds((this.plan.isSlow() && events.isEmpty()) ? 1 : 2, this.plan.isSlow());
         this.ending = true;
         CompletableFuture.anyOf(this.failure, CompletableFuture.allOf(loops.toArray(CompletableFuture[]::new))).join();
-        await("all work has ended", this.audit::isSettled);
+        await("all work has ended", bound(), this.audit::isSettled);
         Files.write(Path.of("target", "generated", String.valueOf(this.plan.seed()), "tables"), this.database.dump());
         this.audit.assertSafe();
         if (!this.plan.isDisruptive()) {
             this.audit.assertQuiet();
+        }
+        if (events.isEmpty()) {
+            // Every 10 s, a member opens a connection to see where the database's name
+            // leads.
+            long probes = this.started * (Duration.between(begin, Instant.now()).toSeconds() / 10 + 2);
+            assertThat(this.database.closedConnections() - closedBefore).as("replaced connections")
+                .isLessThanOrEqualTo((int) probes);
         }
     }
 
@@ -160,25 +210,31 @@ final class Run implements AutoCloseable {
             boolean waitsLong = feature == waiting && this.plan.has(Setting.LONG_WAITS);
             loops.add(start(new Client(this, feature + "-" + target.id(), target, waitsLong), feature.script, false));
         }
+        Duration call = Collections.max(List.of(Duration.ofMillis(30), this.plan.delay(Delay.Of.CALLS)));
         for (int i = 0; i < 2 && target.behavior() == Behavior.BUSY; i++) {
             loops.add(start(new Client(this, i + "-" + target.id(), target, false),
-                    (client, busy) -> client.request(Client.run((hub) -> busy.call(hub).touch())), true));
+                    (client, busy) -> client.request(Client.run((hub) -> busy.call(hub).touch(call))), true));
         }
         return loops;
     }
 
     private CompletableFuture<?> start(Client client, Feature.Script script, boolean busy) {
         this.clients.add(client);
-        return CompletableFuture.runAsync(() -> {
+        return inBackground(() -> {
             while (!this.ending) {
                 Worker.waitIf(!busy, Duration.ofMillis(client.random(500)));
                 // A client that is far ahead slows down, to spare the machine.
                 int slowest = this.clients.stream().mapToInt(Client::rounds).min().orElseThrow();
-                if (busy || client.rounds() < slowest + 3 || client.random(8) == 0) {
+                boolean finished = client.rounds() >= this.lastRounds.getOrDefault(client, Integer.MAX_VALUE);
+                if (busy || (!finished && (client.rounds() < slowest + 3 || client.random(8) == 0))) {
                     client.completeRound(script);
                 }
             }
-        }, this.threads).exceptionally((ex) -> {
+        });
+    }
+
+    private CompletableFuture<?> inBackground(Runnable task) {
+        return CompletableFuture.runAsync(task, this.threads).exceptionally((ex) -> {
             this.failure.completeExceptionally(ex);
             return null;
         });
@@ -186,10 +242,17 @@ final class Run implements AutoCloseable {
 
     /** Wait until every client has begun and completed another round. */
     void awaitRound() {
+        awaitRounds(2, false);
+    }
+
+    private void awaitRounds(int rounds, boolean last) {
         List<Integer> before = this.clients.stream().map(Client::rounds).toList();
+        for (int i = 0; last && i < before.size(); i++) {
+            this.lastRounds.put(this.clients.get(i), before.get(i) + rounds);
+        }
         for (int i = 0; i < before.size(); i++) {
             // Each client enforces the bound on its own steps.
-            while (this.clients.get(i).rounds() < before.get(i) + 2) {
+            while (this.clients.get(i).rounds() < before.get(i) + rounds) {
                 this.failure.getNow(null);
                 if (!this.plan.isDisruptive()) {
                     this.audit.assertUndisturbed();
@@ -199,24 +262,44 @@ final class Run implements AutoCloseable {
         }
     }
 
-    void await(String description, BooleanSupplier condition) {
+    void await(String description, Duration bound, BooleanSupplier condition) {
         Instant begin = Instant.now();
         while (!condition.getAsBoolean()) {
-            assertInTime(description, begin);
+            assertInTime(description, begin, bound);
             this.failure.getNow(null);
             Worker.waitIf(true, Duration.ofMillis(100));
         }
     }
 
+    /** Return the bound on a step of a feature, which waits for the other clients. */
+    Duration bound() {
+        boolean sharedLimit = this.plan.has(Feature.LIMITED_MESSAGES) || this.plan.has(Feature.GROUPED_MESSAGES);
+        int entities = sharedLimit ? this.plan.all(Behavior.class).size() * this.plan.all(Access.class).size() : 1;
+        return bound(entities * this.plan.all(Feature.class).size() + (this.plan.has(Behavior.BUSY) ? 2 : 0));
+    }
+
     /**
-     * Fail if a step has taken longer than {@link #BOUND} plus the events' recovery
-     * times. The time during which a slow method or an event may delay it does not count.
+     * Return {@link #BOUND}, plus the events' recovery times, plus
+     * {@code 30 * latency + turns * (10 * latency + 2 * call)}. Two calls that keep the
+     * entity busy can precede each turn.
      */
-    void assertInTime(String description, Instant begin) {
-        Duration bound = this.plan.all(Event.class)
+    Duration bound(int turns) {
+        Duration turn = this.plan.latency()
+            .multipliedBy(ROUND_TRIPS_PER_TURN)
+            .plus(this.plan.delay(Delay.Of.CALLS).multipliedBy(2));
+        return this.plan.all(Event.class)
             .stream()
             .map((event) -> event.recovery)
-            .reduce(BOUND, Duration::plus);
+            .reduce(BOUND, Duration::plus)
+            .plus(this.plan.latency().multipliedBy(ROUND_TRIPS_TO_BEGIN))
+            .plus(turn.multipliedBy(turns));
+    }
+
+    /**
+     * Fail if a step has taken longer than its bound. The time during which a slow method
+     * or an event may delay it does not count.
+     */
+    void assertInTime(String description, Instant begin, Duration bound) {
         Instant since = Collections.max(List.of(begin, this.calmSince));
         Instant now = Instant.now();
         if (since.isBefore(now.minus(bound)) && this.audit.timeWithoutSlowWork(since, now).compareTo(bound) > 0) {
@@ -229,19 +312,25 @@ final class Run implements AutoCloseable {
         boolean previous = member == 0 && this.plan.has(Event.PREVIOUS_RELEASE);
         if (this.members instanceof Members.Jvms) {
             jvms().useClassPath(
-                    previous ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("e946f6d5"))
+                    previous ? PreviousRelease.replaceIn(TestJvm.classPath(), PreviousRelease.build("1193e669"))
                             : TestJvm.classPath());
         }
         List<String> properties = new ArrayList<>(
                 List.of("spring.application.version=" + (this.plan.has(Setting.VERSIONS) ? member : "")));
-        if (!previous) {
-            properties.add(Children.Hanging.TIMEOUT + "=1s");
-        }
-        if (!previous && this.plan.has(Feature.GROUPED_MESSAGES)) {
-            properties.addAll(List.of(LIMITED_TYPES, "processhub.messages.receivers.all.max-concurrent-per-group=1"));
+        if (!previous && this.plan.has(Sizes.SMALL_SIZES)) {
+            properties.add("test.small-sizes=" + this.plan.seed());
         }
         this.members.join(member, properties.toArray(String[]::new));
         this.running.add(member);
+        if (!this.clients.isEmpty()) {
+            delayNetwork();
+        }
+    }
+
+    private void delayNetwork() {
+        if (this.plan.delay(Delay.Of.NETWORK).isPositive()) {
+            this.members.delayNetwork(this.plan.delay(Delay.Of.NETWORK));
+        }
     }
 
     int oldest() {
@@ -302,7 +391,10 @@ final class Run implements AutoCloseable {
     public void close() throws IOException {
         this.ending = true;
         this.threads.shutdownNow();
-        this.members.close();
+        this.database.delayResponses(Duration.ZERO);
+        try (SmallSizes _ = this.sizes) {
+            this.members.close();
+        }
         this.threads.close();
         this.database.close();
     }
