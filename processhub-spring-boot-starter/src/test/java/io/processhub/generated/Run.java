@@ -149,7 +149,7 @@ final class Run implements AutoCloseable {
             properties.addAll(List.of(LIMITED_TYPES,
                     "processhub.messages.receivers.all.max-concurrent=" + Feature.MESSAGE_LIMIT));
         }
-        return properties;
+        return properties.stream().distinct().toList();
     }
 
     void verify() throws Exception {
