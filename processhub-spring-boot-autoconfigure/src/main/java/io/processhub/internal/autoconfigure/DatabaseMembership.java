@@ -65,8 +65,8 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
         String url = schema.awaitDatabase();
         HubDataSources.runInitializers(beans);
         schema.prepare(properties);
-        DataSource connection = HubDataSources.forStores(database, Math.clamp(durability.connections(), 0, 1), true,
-                schema.tables(), true);
+        DataSource connection = HubDataSources.forStores(database, Math.clamp(durability.connections(), 0, 1), limit,
+                true, schema.tables(), true);
         MemberTable table = new JdbcMemberTable(new SqlExecutor(connection, limit), schema.memberTable(),
                 cluster.nameOr(applicationName));
         try {

@@ -76,7 +76,7 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
                 createTables(tables, database);
             }
             boolean reachable = requireTables(tables, database);
-            connections = HubDataSources.forStores(database, size,
+            connections = HubDataSources.forStores(database, size, limit,
                     HubDataSources.isDedicated(database, beans, databases), tables, reachable);
         }
         catch (UnsupportedDatabaseException ex) {

@@ -130,12 +130,12 @@ final class HubDataSources {
      * uses
      * @param reachable whether the database can be queried now
      */
-    static DataSource forStores(DataSource source, int size, boolean dedicated, DurableTables tables,
+    static DataSource forStores(DataSource source, int size, Duration timeout, boolean dedicated, DurableTables tables,
             boolean reachable) {
+        HubConnectionPool.Settings settings = new HubConnectionPool.Settings(size, timeout, MAX_LIFETIME);
         if (source instanceof EmbeddedDatabase || UNPOOLED.contains(source.getClass().getName())
                 || Dialects.isUnpooled(source)) {
-            return (size > 0)
-                    ? new HubConnectionPool(source, PrimaryServer.of(source), () -> source, size, MAX_LIFETIME)
+            return (size > 0) ? new HubConnectionPool(source, PrimaryServer.of(source), () -> source, settings)
                     : source;
         }
         String name = source.getClass().getName();
@@ -145,7 +145,7 @@ final class HubDataSources {
                 UnpooledHikariDataSource unpooled = (size == 0) ? null : UnpooledHikariDataSource.ifEquivalent(source,
                         reachable, (other) -> !tables.isMissingFrom(other));
                 if (unpooled != null) {
-                    return unpooled.pool(size, MAX_LIFETIME);
+                    return unpooled.pool(settings);
                 }
             }
         }

@@ -40,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcArbiter implements Arbiter {
 
-    /** Short, so that a dead connection is soon replaced. */
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+    private final PrimaryServer primary;
 
     private final String table;
 
@@ -56,7 +55,7 @@ public final class JdbcArbiter implements Arbiter {
     /**
      * Create the arbiter of one hub with a single connection, without accessing the
      * database yet.
-     * @param limit the timeout of each request
+     * @param limit the timeout of each statement
      */
     public JdbcArbiter(DataSource database, DurableTables tables, String hubId, Duration limit) {
         this(database, PrimaryServer.of(database), tables, hubId, limit, false);
@@ -69,6 +68,7 @@ public final class JdbcArbiter implements Arbiter {
      */
     public JdbcArbiter(DataSource database, PrimaryServer primary, DurableTables tables, String hubId, Duration limit,
             boolean unpooled) {
+        this.primary = primary;
         this.table = tables.arbiterTable();
         this.hubId = hubId;
         this.limit = limit;
@@ -99,12 +99,12 @@ public final class JdbcArbiter implements Arbiter {
                     }
                 }
             }
-        }, this.limit);
+        }, this.limit, false);
     }
 
     @Override
     public CompletionStage<@Nullable ArbiterRecord> read() {
-        return this.reader.execute((session) -> read(session, -1), READ_TIMEOUT);
+        return this.reader.execute((session) -> read(session, -1), this.limit, true);
     }
 
     /** Return the number of rows that the request has changed. */
@@ -177,8 +177,11 @@ public final class JdbcArbiter implements Arbiter {
 
     /** Read the record, given the number that this request has committed or else -1. */
     private @Nullable ArbiterRecord read(SqlSession session, long committed) throws SQLException {
-        List<ArbiterRecord> found = session.query(new Sql("select ruling, voters, epoch_floor, seen, confirmed_at, "
-                + session.dialect().millis() + " from " + this.table + " where hub_id = ?", this.hubId), (row) -> {
+        List<ArbiterRecord> found = session.query(
+                new Sql("select ruling, voters, epoch_floor, seen, confirmed_at, " + session.dialect().millis() + ", "
+                        + session.dialect().isPrimary() + " from " + this.table + " where hub_id = ?", this.hubId),
+                (row) -> {
+                    this.primary.require(session.dialect(), row.getBoolean(7));
                     int seen = row.getInt(4);
                     return new ArbiterRecord(
                             VoterSet.arbitrated(row.getLong(1), voters(row.getString(2)), row.getLong(3)), seen > 0,

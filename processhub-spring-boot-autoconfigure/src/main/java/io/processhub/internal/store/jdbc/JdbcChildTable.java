@@ -123,7 +123,7 @@ public final class JdbcChildTable implements ChildTable {
         };
         try {
             if (!this.saves.execute(save, sorted.stream().mapToInt((row) -> size(row) + ROW_BYTES).sum())) {
-                this.executor.inTransaction(save);
+                this.executor.inTimelyTransaction(save);
             }
         }
         catch (RuntimeException ex) {
@@ -141,7 +141,7 @@ public final class JdbcChildTable implements ChildTable {
      */
     private boolean saveTogether(List<SqlExecutor.Work<Boolean>> batch) {
         try {
-            return this.executor.inTransaction((session) -> {
+            return this.executor.inTimelyTransaction((session) -> {
                 for (SqlExecutor.Work<Boolean> save : batch) {
                     save.run(session);
                 }

@@ -176,8 +176,8 @@ class PostgresTest {
             jdbc().execute(
                     "create role demoted superuser login; alter role demoted set default_transaction_read_only = on");
             DataSource driver = new DriverManagerDataSource(url().replace("user=test", "user=demoted"));
-            try (HubConnectionPool pool = new HubConnectionPool(driver, new PrimaryServer(), () -> driver, 2,
-                    Duration.ofHours(1))) {
+            try (HubConnectionPool pool = new HubConnectionPool(driver, new PrimaryServer(), () -> driver,
+                    new HubConnectionPool.Settings(2, TestApplications.LONG, Duration.ofHours(1)))) {
                 JdbcEntityStore store = new JdbcEntityStore(pool, TABLES, "hub", TestApplications.LONG);
                 Set<ChildKey> keys = Set.of(ChildKey.of("a"));
                 Runnable write = () -> store.update(keys, (_, _) -> new EntityStore.Entry(1, 1, null, null));

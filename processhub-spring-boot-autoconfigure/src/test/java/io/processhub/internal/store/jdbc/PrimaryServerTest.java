@@ -138,7 +138,8 @@ class PrimaryServerTest {
 
     private Readers readers(DataSource database) {
         return new Readers(new JdbcArbiter(database, this.primary, TABLES, "hub", TIMEOUT, true),
-                new HubConnectionPool(database, this.primary, () -> database, 2, Duration.ofHours(1)));
+                new HubConnectionPool(database, this.primary, () -> database,
+                        new HubConnectionPool.Settings(2, TIMEOUT, Duration.ofHours(1))));
     }
 
     private record Readers(JdbcArbiter arbiter, HubConnectionPool pool) implements AutoCloseable {

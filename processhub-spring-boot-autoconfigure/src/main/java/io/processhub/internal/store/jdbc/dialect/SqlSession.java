@@ -33,6 +33,9 @@ public class SqlSession {
 
     private final CommitGuard guard;
 
+    private Runnable onResponse = () -> {
+    };
+
     private boolean inTransaction;
 
     /** Adds the hub's schema to a statement, if the transaction is the application's. */
@@ -95,6 +98,11 @@ public class SqlSession {
     public void join(UnaryOperator<String> qualifier) {
         this.inTransaction = true;
         this.qualifier = qualifier;
+    }
+
+    /** Set the task that runs whenever a statement has completed. */
+    public void onResponse(Runnable task) {
+        this.onResponse = task;
     }
 
     boolean isInTransaction() {
@@ -178,6 +186,7 @@ public class SqlSession {
 
     private int execute(Sql sql, @Nullable RowReader<?> reader) throws SQLException {
         int count = send((this.qualifier != null) ? this.qualifier.apply(sql.text()) : sql.text(), sql, reader);
+        this.onResponse.run();
         if (shortensIdleTime() && this.idleLimit != null) {
             this.idleLimit = new IdleLimit(this.timeout, "processhub.durability.time-limit", Time.nanos());
         }
@@ -313,6 +322,7 @@ public class SqlSession {
             checkCommit();
             return 0;
         });
+        this.onResponse.run();
     }
 
     /** Roll back what is not committed, and restore the settings of the connection. */

@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 import javax.sql.DataSource;
 
@@ -24,7 +25,6 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.store.jdbc.session.PrimaryServer.Tracked;
-import io.processhub.internal.time.RunningClock;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +61,9 @@ public final class ArbiterConnection {
 
     private volatile long replacedAt = Time.leaseNanos();
 
+    /** Whether no request has been made since the last {@link #close}. */
+    private volatile boolean closed;
+
     public ArbiterConnection(DataSource database, boolean unpooled, PrimaryServer primary, String threadName) {
         this.unpooled = unpooled;
         this.primary = primary;
@@ -76,28 +79,51 @@ public final class ArbiterConnection {
 
     }
 
-    /** Execute a request, with a timeout on both this member and the server. */
-    public CompletionStage<@Nullable ArbiterRecord> execute(Request request, Duration timeout) {
+    /**
+     * Execute a request, with a timeout for each step on both this member and the server.
+     * @param onlyReads whether the request waits for no commit, so that a connection is
+     * dead if others respond and it does not
+     */
+    public CompletionStage<@Nullable ArbiterRecord> execute(Request request, Duration timeout, boolean onlyReads) {
         CompletableFuture<@Nullable ArbiterRecord> result = new CompletableFuture<>();
-        Attempt attempt = new Attempt(request, timeout);
+        this.closed = false;
+        Attempt attempt = new Attempt(request, timeout, onlyReads && this.unpooled);
         this.threads.execute(() -> {
             FutureTask<@Nullable ArbiterRecord> task = new FutureTask<>(attempt::run);
             this.threads.execute(task);
             try {
-                result.complete(RunningClock.await(task, timeout));
+                result.complete(attempt.await(task, attempt::timeout));
             }
             catch (ExecutionException ex) {
                 result.completeExceptionally(Objects.requireNonNullElse(ex.getCause(), ex));
             }
             catch (TimeoutException | InterruptedException ex) {
                 attempt.abandon();
-                result.completeExceptionally(new SQLException("no response within " + timeout.toMillis() + " ms", ex));
+                result.completeExceptionally(new SQLException(
+                        attempt.timeout().isZero() ? "the connection no longer responds"
+                                : "no response within " + timeout.toMillis() + " ms (processhub.durability.time-limit)",
+                        ex));
             }
         });
         return result;
     }
 
+    /** Cache a connection that no request is waiting for. */
+    private void keep(Tracked opened, boolean replaces) {
+        if (replaces) {
+            close(this.cached.getAndSet(opened));
+        }
+        else if (!this.cached.compareAndSet(null, opened)) {
+            close(opened);
+        }
+        if (this.closed) {
+            close(this.cached.getAndSet(null));
+        }
+    }
+
     public void close() {
+        this.closed = true;
+        this.primary.stopWatching();
         close(this.cached.getAndSet(null));
     }
 
@@ -117,11 +143,20 @@ public final class ArbiterConnection {
 
         private final Duration timeout;
 
+        private final boolean detectsDeath;
+
+        private volatile BooleanSupplier dead = () -> false;
+
         private boolean holdsPermit;
 
-        Attempt(Request request, Duration timeout) {
+        Attempt(Request request, Duration timeout, boolean detectsDeath) {
+            this.detectsDeath = detectsDeath;
             this.request = request;
             this.timeout = timeout;
+        }
+
+        Duration timeout() {
+            return this.dead.getAsBoolean() ? Duration.ZERO : this.timeout;
         }
 
         /**
@@ -136,11 +171,11 @@ public final class ArbiterConnection {
             }
             try {
                 if (ArbiterConnection.this.unpooled) {
-                    ArbiterConnection.this.primary.probe(ArbiterConnection.this.database);
+                    ArbiterConnection.this.primary.watch(ArbiterConnection.this.database);
                     replaceIfOld();
                 }
                 Tracked known = isAbandoned() ? null : ArbiterConnection.this.cached.getAndSet(null);
-                if (known != null && !known.isCurrent(this.timeout)) {
+                if (known != null && known.isOutdated()) {
                     discard(known.connection());
                 }
                 else if (known != null) {
@@ -154,23 +189,32 @@ public final class ArbiterConnection {
                     }
                 }
                 requireAwaited();
-                return run(connect());
+                Tracked opened = connect();
+                if (isAbandoned()) {
+                    // If it were closed, a slow database would never provide a
+                    // connection.
+                    keep(opened, false);
+                    requireAwaited();
+                }
+                return run(opened);
             }
             finally {
                 releasePermit();
             }
         }
 
-        /** Keep the old connection if the server has no other. */
+        /** Requests use the old connection until the server has provided another. */
         private void replaceIfOld() {
             if (Time.leaseNanos() - ArbiterConnection.this.replacedAt > MAX_LIFETIME.toNanos()) {
                 ArbiterConnection.this.replacedAt = Time.leaseNanos();
-                try {
-                    close(ArbiterConnection.this.cached.getAndSet(connect()));
-                }
-                catch (SQLException ex) {
-                    log.debug("Failed to replace the arbiter's connection.", ex);
-                }
+                ArbiterConnection.this.threads.execute(() -> {
+                    try {
+                        keep(new Attempt(this.request, this.timeout, false).connect(), true);
+                    }
+                    catch (SQLException ex) {
+                        log.debug("Failed to replace the arbiter's connection.", ex);
+                    }
+                });
             }
         }
 
@@ -186,7 +230,10 @@ public final class ArbiterConnection {
                 connection = ArbiterConnection.this.database.getConnection();
             }
             try {
-                attach(connection);
+                beginStep();
+                if (!isAbandoned()) {
+                    attach(connection);
+                }
                 connection.setAutoCommit(true);
                 return ArbiterConnection.this.primary.track(connection);
             }
@@ -203,10 +250,15 @@ public final class ArbiterConnection {
             boolean reusable = false;
             try {
                 attach(used.connection());
+                beginStep();
+                if (this.detectsDeath) {
+                    this.dead = used.deadAfterSending(ArbiterConnection.this.database);
+                }
                 // The server gives up first, so that this member learns the cause.
                 SqlSession session = used.dialect()
                     .open(used.connection(), this.timeout.multipliedBy(4).dividedBy(5), SqlSession.Commit::send);
                 session.waitForLocks();
+                session.onResponse(this::beginStep);
                 ArbiterRecord result = this.request.run(session);
                 reusable = true;
                 return result;
@@ -219,6 +271,9 @@ public final class ArbiterConnection {
             }
             finally {
                 detach();
+                if (!isAbandoned()) {
+                    this.dead = () -> false;
+                }
                 if (!reusable || isAbandoned() || !ArbiterConnection.this.cached.compareAndSet(null, used)) {
                     close(used);
                 }
@@ -236,7 +291,8 @@ public final class ArbiterConnection {
         void abandon() {
             markAbandoned();
             Threads.virtual("processhub-abort").start(() -> {
-                ServerSessions.awaitIdle(ArbiterConnection.this.database, this::connection);
+                ServerSessions.awaitIdle(ArbiterConnection.this.database, ArbiterConnection.this.primary.latency(),
+                        this::connection);
                 Connection dead = connection();
                 releasePermit();
                 ServerSessions.abort(dead);

@@ -8,28 +8,42 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 import javax.sql.DataSource;
 
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.RunningClock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 
 /**
- * The connections that only the stores of one hub use. They are opened on demand, by the
- * thread that needs one. HikariCP does not suit this job: it connects in the background
- * and waits up to 5 s between attempts, so writes would resume long after a database
- * restart. Thread-safe.
+ * The connections that only the stores of one hub use. They are opened on demand, and a
+ * borrower takes whichever is ready first: a returned, a checked or a new one. HikariCP
+ * does not suit this job: it waits up to 5 s between attempts to connect, so writes would
+ * resume long after a database restart. Thread-safe.
  */
 public final class HubConnectionPool extends AbstractDataSource implements AutoCloseable {
 
-    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
+    private static final Logger log = EscapingLogger.of(HubConnectionPool.class);
+
+    private static final Threads THREADS = Threads.virtual("processhub-connection");
 
     private final DataSource driver;
 
@@ -37,15 +51,32 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private final Callable<?> target;
 
-    private final int size;
+    private final Settings settings;
 
-    private final Duration maxLifetime;
+    private final Deque<Pooled> idle = new ArrayDeque<>();
 
-    private final Semaphore permits;
+    private final Deque<CompletableFuture<Pooled>> waiting = new ArrayDeque<>();
 
-    private final Deque<Pooled> idle = new ConcurrentLinkedDeque<>();
+    /** Held by the one login that continues after its timeout. */
+    private final Semaphore lateLogin = new Semaphore(1);
+
+    /** The connections that are open or being opened. */
+    private int total;
+
+    /** The connections that are being opened or checked. */
+    private int preparing;
+
+    private Object currentTarget = "";
 
     private volatile boolean closed;
+
+    /**
+     * The settings of a pool.
+     *
+     * @param timeout how long a login or a check occupies its place in the pool
+     */
+    public record Settings(int size, Duration timeout, Duration maxLifetime) {
+    }
 
     private record Pooled(PrimaryServer.Tracked tracked, Object target) {
 
@@ -61,57 +92,170 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
      * @param target identifies what the driver currently connects to; connections to an
      * earlier target are not reused
      */
-    public HubConnectionPool(DataSource driver, PrimaryServer primary, Callable<?> target, int size,
-            Duration maxLifetime) {
+    public HubConnectionPool(DataSource driver, PrimaryServer primary, Callable<?> target, Settings settings) {
         this.primary = primary;
         this.driver = driver;
         this.target = target;
-        this.size = size;
-        this.maxLifetime = maxLifetime;
-        this.permits = new Semaphore(size, true);
+        this.settings = settings;
     }
 
     /** Borrow a connection, waiting until one is free or the thread is interrupted. */
     @Override
     public Connection getConnection() throws SQLException {
-        boolean unusedPermit = false;
+        CompletableFuture<Pooled> request = new CompletableFuture<>();
         try {
-            this.permits.acquire();
-            unusedPermit = true;
-            Connection connection = (Connection) Proxy.newProxyInstance(HubConnectionPool.class.getClassLoader(),
-                    new Class<?>[] { Connection.class }, new Borrowed(take(this.target.call())));
-            unusedPermit = false;
-            return connection;
+            Object current = this.target.call();
+            update(() -> {
+                this.currentTarget = current;
+                this.waiting.add(request);
+            });
+            if (!this.closed) {
+                this.primary.watch(this.driver);
+            }
+            return (Connection) Proxy.newProxyInstance(HubConnectionPool.class.getClassLoader(),
+                    new Class<?>[] { Connection.class }, new Borrowed(request.get()));
         }
         catch (InterruptedException ex) {
+            update(() -> {
+                if (!this.waiting.remove(request) && !request.isCompletedExceptionally()) {
+                    this.idle.push(request.join());
+                }
+            });
             Thread.currentThread().interrupt();
             throw new SQLException("Interrupted while waiting for " + this, ex);
         }
         catch (Exception ex) {
-            throw (ex instanceof SQLException failure) ? failure : new SQLException(ex);
-        }
-        finally {
-            if (unusedPermit) {
-                this.permits.release();
-            }
+            Throwable cause = (ex instanceof ExecutionException) ? ex.getCause() : ex;
+            throw (cause instanceof SQLException failure) ? failure : new SQLException(cause);
         }
     }
 
-    private Pooled take(Object current) throws SQLException {
-        this.primary.probe(this.driver);
-        for (Pooled pooled = this.idle.poll(); pooled != null; pooled = this.idle.poll()) {
-            if (!pooled.target().equals(current) || pooled.tracked().isOlderThan(this.maxLifetime)) {
-                JdbcUtils.closeConnection(pooled.connection());
+    /** Apply a change, and then serve the borrowers. */
+    private void update(Runnable change) {
+        List<Pooled> unwanted = new ArrayList<>(0);
+        synchronized (this) {
+            change.run();
+            boolean progress = true;
+            while (progress && !this.waiting.isEmpty()) {
+                progress = serveNext(unwanted);
             }
-            else if (pooled.tracked().isCurrent(CHECK_TIMEOUT)) {
-                return pooled;
-            }
-            else {
-                JdbcUtils.closeConnection(pooled.connection());
-                closeIdle();
+            while (!this.idle.isEmpty() && (this.closed || this.total - unwanted.size() > this.settings.size())) {
+                unwanted.add(this.idle.removeLast());
             }
         }
-        return new Pooled(open(), current);
+        discard(unwanted);
+    }
+
+    private boolean serveNext(List<Pooled> unwanted) {
+        Pooled next = this.idle.peek();
+        if (next != null && (!next.target().equals(this.currentTarget) || next.tracked().isOutdated()
+                || next.tracked().isOlderThan(this.settings.maxLifetime()))) {
+            return unwanted.add(this.idle.remove());
+        }
+        if (next != null && !next.tracked().needsCheck()) {
+            return this.waiting.remove().complete(this.idle.remove());
+        }
+        if (this.preparing >= this.waiting.size() || next == null && this.total >= this.settings.size()) {
+            return false;
+        }
+        Object current = this.currentTarget;
+        THREADS.start((next != null) ? () -> check(next) : () -> logIn(current));
+        this.total += (this.idle.poll() == null) ? 1 : 0;
+        this.preparing++;
+        return true;
+    }
+
+    private void discard(List<Pooled> unwanted) {
+        if (!unwanted.isEmpty()) {
+            unwanted.forEach((pooled) -> JdbcUtils.closeConnection(pooled.connection()));
+            update(() -> this.total -= unwanted.size());
+        }
+    }
+
+    private void check(Pooled pooled) {
+        BooleanSupplier dead = pooled.tracked().deadAfterSending(this.driver);
+        FutureTask<Pooled> check = new FutureTask<>(() -> {
+            pooled.tracked().check();
+            return pooled;
+        });
+        try {
+            THREADS.start(check);
+            ready(new TimedWork().await(check,
+                    () -> (this.closed || !dead.getAsBoolean()) ? this.settings.timeout() : Duration.ZERO));
+        }
+        catch (ExecutionException | TimeoutException | InterruptedException | OutOfMemoryError ex) {
+            log.debug("Failed to check a database connection; replacing it.", ex);
+            ServerSessions.abort(pooled.connection());
+            JdbcUtils.closeConnection(pooled.connection());
+            closeIdle();
+            failed(null);
+        }
+    }
+
+    private void logIn(Object current) {
+        CompletableFuture<Pooled> login = new CompletableFuture<>();
+        Thread thread = THREADS.newThread(() -> {
+            try {
+                login.complete(new Pooled(open(), current));
+            }
+            catch (SQLException | RuntimeException | Error ex) {
+                login.completeExceptionally(ex);
+            }
+        });
+        try {
+            thread.start();
+            ready(RunningClock.await(login, this.settings.timeout()));
+        }
+        catch (ExecutionException | OutOfMemoryError ex) {
+            failed(Objects.requireNonNullElse(ex.getCause(), ex));
+        }
+        catch (TimeoutException | InterruptedException ex) {
+            failed(null);
+            awaitLateLogin(login, thread);
+        }
+    }
+
+    /**
+     * A login takes up to seven round trips. If it always began again after its timeout,
+     * a slow database would never provide a connection.
+     */
+    private void awaitLateLogin(CompletableFuture<Pooled> login, Thread thread) {
+        var _ = login.thenAccept((pooled) -> update(() -> {
+            this.total++;
+            this.idle.push(pooled);
+        }));
+        if (this.lateLogin.tryAcquire()) {
+            try {
+                var _ = thread.join(this.settings.timeout().multipliedBy(6));
+            }
+            catch (InterruptedException ex) {
+                Thread.currentThread().interrupt();
+            }
+            this.lateLogin.release();
+        }
+        thread.interrupt();
+    }
+
+    private void ready(Pooled pooled) {
+        update(() -> {
+            this.preparing--;
+            if (this.waiting.isEmpty()) {
+                this.idle.push(pooled);
+            }
+            else {
+                this.waiting.remove().complete(pooled);
+            }
+        });
+    }
+
+    /** Free the place of a connection, and pass the cause to a borrower who needed it. */
+    private void failed(@Nullable Throwable cause) {
+        update(() -> {
+            this.total--;
+            if (--this.preparing < this.waiting.size() && cause != null) {
+                this.waiting.remove().completeExceptionally(cause);
+            }
+        });
     }
 
     private PrimaryServer.Tracked open() throws SQLException {
@@ -138,6 +282,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         return this.driver;
     }
 
+    /** Return how long the server has recently taken to respond, or zero. */
+    Duration latency() {
+        return this.primary.latency();
+    }
+
     /** Reuse none of the current connections, including those that are borrowed. */
     void renew() {
         this.primary.renew();
@@ -145,9 +294,12 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     /** Close the idle connections, which an outage has probably broken too. */
     void closeIdle() {
-        for (Pooled pooled = this.idle.poll(); pooled != null; pooled = this.idle.poll()) {
-            JdbcUtils.closeConnection(pooled.connection());
+        List<Pooled> all;
+        synchronized (this) {
+            all = List.copyOf(this.idle);
+            this.idle.clear();
         }
+        discard(all);
     }
 
     /**
@@ -157,12 +309,13 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     @Override
     public void close() {
         this.closed = true;
+        this.primary.stopWatching();
         closeIdle();
     }
 
     @Override
     public String toString() {
-        return "the hub's own pool (processhub.durability.connections: " + this.size + ")";
+        return "the hub's own pool (processhub.durability.connections: " + this.settings.size() + ")";
     }
 
     /** Returns a connection to the pool when it is closed. */
@@ -194,16 +347,14 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         }
 
         private void release() throws SQLException {
+            boolean reusable = false;
             try {
-                if (!this.pooled.connection().isClosed()) {
-                    HubConnectionPool.this.idle.push(this.pooled);
-                }
+                reusable = !this.pooled.connection().isClosed();
             }
             finally {
-                HubConnectionPool.this.permits.release();
-            }
-            if (HubConnectionPool.this.closed) {
-                closeIdle();
+                this.pooled.tracked().markUsed();
+                update(reusable ? () -> HubConnectionPool.this.idle.push(this.pooled)
+                        : () -> HubConnectionPool.this.total--);
             }
         }
 

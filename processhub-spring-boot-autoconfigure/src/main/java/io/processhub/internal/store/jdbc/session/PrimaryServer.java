@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.function.BooleanSupplier;
 
 import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.Sql;
@@ -29,24 +29,25 @@ public final class PrimaryServer {
 
     private static final String NOT_PRIMARY = "the database server is not the primary, but a standby or read-only";
 
-    private static final long CHECK_INTERVAL = Duration.ofMillis(500).toNanos();
+    /** Limits reconnects if the database's name leads to several servers in turn. */
+    private static final long MOVE_INTERVAL = PrimaryWatcher.PROBE_INTERVAL.toNanos();
 
     /**
-     * How often a new connection checks where the database's name leads. This also limits
-     * reconnects if the name leads to several servers in turn.
+     * A connection is presumed dead once the watcher has had this many responses, while
+     * it has had none. A timeout could not distinguish that from a slow database.
      */
-    private static final long PROBE_INTERVAL = Duration.ofSeconds(10).toNanos();
+    private static final int OVERTAKING_RESPONSES = 3;
 
     private static final Map<DataSource, PrimaryServer> instances = Collections.synchronizedMap(new WeakHashMap<>());
 
+    private final PrimaryWatcher watcher = new PrimaryWatcher(this);
+
     private volatile long renewedAt = Time.nanos();
 
-    private volatile long probedAt = this.renewedAt;
-
-    private long movedAt = this.renewedAt - PROBE_INTERVAL;
+    private long movedAt = this.renewedAt - MOVE_INTERVAL;
 
     /** The server that the latest new connection has reached. */
-    private @Nullable String server;
+    private volatile @Nullable String server;
 
     private boolean moved;
 
@@ -76,23 +77,38 @@ public final class PrimaryServer {
      */
     Tracked track(Connection connection) throws SQLException {
         Dialect dialect = Dialects.of(connection);
-        if (dialect.hasFailover()) {
-            DatabaseIdentity identity = DatabaseIdentity.of(connection);
-            if (!identity.primary()) {
-                reportMissing(true);
-                throw new SQLException(NOT_PRIMARY, "25006");
-            }
-            reached(identity.server());
+        if (!dialect.hasFailover()) {
+            return new Tracked(connection, dialect, "");
         }
-        return new Tracked(connection, dialect);
+        DatabaseIdentity identity = DatabaseIdentity.of(connection);
+        if (!identity.primary()) {
+            reportMissing(true);
+            throw notPrimary();
+        }
+        reached(identity.server());
+        return new Tracked(connection, dialect, identity.server());
+    }
+
+    /**
+     * Process the value of {@link Dialect#isPrimary} from an open connection.
+     * @throws SQLException if its server is no longer the primary
+     */
+    public void require(Dialect dialect, boolean primary) throws SQLException {
+        if (!primary && dialect.hasFailover()) {
+            renew();
+            throw notPrimary();
+        }
+    }
+
+    private static SQLException notPrimary() {
+        return new SQLException(NOT_PRIMARY, "25006");
     }
 
     private synchronized void reached(String current) {
         long now = Time.nanos();
         this.moved |= this.server != null && !this.server.equals(current);
         this.server = current;
-        this.probedAt = now;
-        if (this.moved && now - this.movedAt >= PROBE_INTERVAL) {
+        if (this.moved && now - this.movedAt >= MOVE_INTERVAL) {
             this.moved = false;
             this.movedAt = now;
             renew();
@@ -111,21 +127,21 @@ public final class PrimaryServer {
         }
     }
 
-    /**
-     * Open a connection in the background if none has been opened recently. A primary
-     * that was cut off from its standby does not know that it has been replaced.
-     */
-    void probe(DataSource driver) {
-        synchronized (this) {
-            if (this.server == null || Time.nanos() - this.probedAt < PROBE_INTERVAL) {
-                return;
-            }
-            this.probedAt = Time.nanos();
+    /** Record that the hub uses the database, so that its server is watched. */
+    void watch(DataSource driver) {
+        if (this.server != null) {
+            this.watcher.watch(driver);
         }
-        Threads.virtual("processhub-primary-check")
-            .start(() -> ServerSessions.inspect(driver, DatabaseIdentity::of)
-                .filter(DatabaseIdentity::primary)
-                .ifPresent((identity) -> reached(identity.server())));
+    }
+
+    /** Close the watcher's connection, until the hub uses the database again. */
+    void stopWatching() {
+        this.watcher.stop();
+    }
+
+    /** Return how long the server has recently taken to respond, or zero. */
+    Duration latency() {
+        return this.watcher.latency();
     }
 
     /** A connection that has reached the primary. Used by one thread at a time. */
@@ -135,13 +151,18 @@ public final class PrimaryServer {
 
         private final Dialect dialect;
 
+        private final String server;
+
         private final long openedAt = Time.nanos();
 
         private long checkedAt = this.openedAt;
 
-        private Tracked(Connection connection, Dialect dialect) {
+        private long usedAt = this.openedAt;
+
+        private Tracked(Connection connection, Dialect dialect, String server) {
             this.connection = connection;
             this.dialect = dialect;
+            this.server = server;
         }
 
         Connection connection() {
@@ -152,42 +173,55 @@ public final class PrimaryServer {
             return this.dialect;
         }
 
+        String server() {
+            return this.server;
+        }
+
         boolean isOlderThan(Duration age) {
             return Time.nanos() - this.openedAt > age.toNanos();
         }
 
-        /**
-         * Return whether the connection may be reused. Queries the server if that is due.
-         */
-        boolean isCurrent(Duration timeout) {
-            if (this.openedAt - PrimaryServer.this.renewedAt < 0) {
-                return false;
-            }
-            if (Time.nanos() - this.checkedAt < CHECK_INTERVAL) {
-                return true;
-            }
-            try {
-                if (!isPrimary(timeout)) {
-                    renew();
-                    return false;
-                }
-                this.checkedAt = Time.nanos();
-                return true;
-            }
-            catch (SQLException ex) {
-                log.debug("Failed to check a database connection; replacing it.", ex);
-                return false;
-            }
+        boolean isOutdated() {
+            return this.openedAt - PrimaryServer.this.renewedAt < 0;
         }
 
-        private boolean isPrimary(Duration timeout) throws SQLException {
-            int usual = this.connection.getNetworkTimeout();
-            this.connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
-            boolean primary = Sql
-                .query(this.connection, "select " + this.dialect.isPrimary(), (row) -> row.getBoolean(1))
-                .contains(true);
-            this.connection.setNetworkTimeout(Runnable::run, usual);
-            return primary || !this.dialect.hasFailover();
+        void markUsed() {
+            this.usedAt = Time.nanos();
+        }
+
+        /**
+         * Return whether the connection may have broken while it was idle, or is not
+         * covered by the watcher. The first check costs at most a tenth of the idle time.
+         */
+        boolean needsCheck() {
+            long interval = PrimaryWatcher.CHECK_INTERVAL.toNanos();
+            return Time.nanos() - this.usedAt >= Math.max(interval, 10 * latency().toNanos())
+                    || Time.nanos() - this.checkedAt >= interval && this.dialect.hasFailover()
+                            && !PrimaryServer.this.watcher.covers(this.server);
+        }
+
+        /**
+         * Query the server.
+         * @throws SQLException if it is not the primary
+         */
+        void check() throws SQLException {
+            require(this.dialect,
+                    Sql.query(this.connection, "select " + this.dialect.isPrimary(), (row) -> row.getBoolean(1))
+                        .contains(true));
+            markUsed();
+            this.checkedAt = this.usedAt;
+        }
+
+        /**
+         * Return a condition that tells whether to stop waiting for a cheap query that is
+         * sent now.
+         */
+        BooleanSupplier deadAfterSending(DataSource driver) {
+            long dead = PrimaryServer.this.watcher.responses() + OVERTAKING_RESPONSES;
+            return () -> {
+                watch(driver);
+                return isOutdated() || PrimaryServer.this.watcher.responses() >= dead;
+            };
         }
 
     }

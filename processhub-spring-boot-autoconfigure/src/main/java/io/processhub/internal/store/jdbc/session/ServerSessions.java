@@ -34,6 +34,9 @@ public final class ServerSessions {
 
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
+    /** The round trips of a login with TLS and a password, and of one query. */
+    private static final int INSPECTION_TRIPS = 8;
+
     /** Limits the checks of this JVM to one connection. */
     private static final Lock CHECK = new ReentrantLock(true);
 
@@ -48,17 +51,20 @@ public final class ServerSessions {
      * not notice that its client has disconnected. Replacing such connections would
      * therefore add sessions without limit. Ending the session instead could expose a
      * commit that is not replicated.
+     * @param latency how long the server has recently taken to respond
      * @param waiting supplies the connection, or {@code null} once its statement has
      * ended
      */
-    static void awaitIdle(DataSource database, Supplier<@Nullable Connection> waiting) {
+    static void awaitIdle(DataSource database, Duration latency, Supplier<@Nullable Connection> waiting) {
         DataSource source = (database instanceof HubConnectionPool pool) ? pool.driver() : database;
         try {
             Connection connection = waiting.get();
             long id = (connection != null) ? Dialects.sessionId(Dialects.physical(connection)) : -1;
             boolean busy = false;
             while (id >= 0 && waiting.get() == connection) {
-                busy = inspect(source, (other) -> isBusy(other, id)).orElse(busy);
+                busy = inspect(source, INTERVAL.plus(latency.multipliedBy(INSPECTION_TRIPS)),
+                        (other) -> isBusy(other, id))
+                    .orElse(busy);
                 if (!busy) {
                     return;
                 }
@@ -74,14 +80,14 @@ public final class ServerSessions {
     }
 
     /** A query on a connection of its own. */
-    interface Inspection<T> {
+    private interface Inspection<T> {
 
         T run(Connection connection) throws SQLException;
 
     }
 
     /** Run a query on a new connection. The result is empty if it fails or times out. */
-    static <T> Optional<T> inspect(DataSource source, Inspection<T> inspection) {
+    private static <T> Optional<T> inspect(DataSource source, Duration timeout, Inspection<T> inspection) {
         FutureTask<T> query = new FutureTask<>(() -> {
             try (Connection connection = source.getConnection()) {
                 return inspection.run(connection);
@@ -90,7 +96,7 @@ public final class ServerSessions {
         CHECK.lock();
         try {
             Threads.virtual("processhub-session-check").start(query);
-            return Optional.of(RunningClock.await(query, INTERVAL));
+            return Optional.of(RunningClock.await(query, timeout));
         }
         catch (ExecutionException | TimeoutException ex) {
             log.debug("Failed to inspect the database server.", ex);

@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -26,7 +25,6 @@ import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.time.Backoff;
-import io.processhub.internal.time.RunningClock;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.NotStoredException;
 import org.jspecify.annotations.Nullable;
@@ -36,13 +34,13 @@ import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.support.JdbcUtils;
 
 /**
- * Runs database work with a hard timeout. Obtaining a connection from a database that is
- * down can block for half a minute, and a hung database can block indefinitely, but
- * callers must not wait that long.
+ * Runs database work with a hard timeout for its connection and for each response.
+ * Obtaining a connection from a database that is down can block for half a minute, and a
+ * hung database can block indefinitely, but callers must not wait that long.
  * <p>
  * Work that has timed out commits nothing more. Work that meets a locked row releases its
- * connection and is retried briefly. After an outage is detected, calls fail fast for a
- * short time so that they do not queue up. This class is thread-safe.
+ * connection and is retried briefly. If the database has stopped responding, calls fail
+ * fast for a short time so that they do not queue up. This class is thread-safe.
  */
 public final class SqlExecutor {
 
@@ -82,6 +80,8 @@ public final class SqlExecutor {
     /** How long the last commit took, in nanoseconds. */
     private volatile long commitTime;
 
+    private volatile long respondedAt = Time.nanos();
+
     private volatile Outage outage = new Outage("", Time.nanos());
 
     /** Rejects only writes, each of which would otherwise open a new connection. */
@@ -112,7 +112,7 @@ public final class SqlExecutor {
      * Create an executor.
      * @param limit the timeout for obtaining a connection; conflicts are retried for a
      * tenth of it, or for up to half of it while commits are slow
-     * @param workLimit the timeout for work that has obtained a connection
+     * @param workLimit the timeout for each response
      */
     public SqlExecutor(DataSource database, Duration limit, Duration workLimit) {
         this.database = database;
@@ -126,12 +126,29 @@ public final class SqlExecutor {
      * @throws IllegalStateException if the outcome of the commit is unknown
      */
     public <T> T inTransaction(Work<T> work) {
-        return execute((session) -> {
+        return execute(transactionOf(work), new Operation(true, commitGrace()));
+    }
+
+    /**
+     * Run work in one transaction that has one timeout for all of its steps, because its
+     * caller has been promised a result by then.
+     * @see #inTransaction
+     */
+    public <T> T inTimelyTransaction(Work<T> work) {
+        return execute(transactionOf(work), new Operation(false, commitGrace()));
+    }
+
+    private static <T> Work<T> transactionOf(Work<T> work) {
+        return (session) -> {
             session.begin();
             T result = work.run(session);
             session.commit();
             return result;
-        }, MAX_COMMIT_GRACE.compareTo(this.limit) < 0 ? MAX_COMMIT_GRACE : this.limit);
+        };
+    }
+
+    private Duration commitGrace() {
+        return (MAX_COMMIT_GRACE.compareTo(this.limit) < 0) ? MAX_COMMIT_GRACE : this.limit;
     }
 
     /**
@@ -140,26 +157,14 @@ public final class SqlExecutor {
      * @throws IllegalStateException if it failed and may have changed something
      */
     public <T> T execute(Work<T> work) {
-        return execute(work, Duration.ZERO);
+        return execute(work, new Operation(true, Duration.ZERO));
     }
 
-    /**
-     * Run work.
-     * @param commitGrace how much longer to wait for a commit that has been sent, to
-     * avoid an unknown outcome
-     */
-    private <T> T execute(Work<T> work, Duration commitGrace) {
+    private <T> T execute(Work<T> work, Operation operation) {
         this.outage.requireEnded();
-        Operation operation = new Operation();
         Future<T> result = this.threads.submit(() -> operation.runWithRetry(work));
         try {
-            try {
-                return RunningClock.await(result, this.limit);
-            }
-            catch (TimeoutException ex) {
-                return RunningClock.await(result,
-                        operation.extraTime().plus((operation.commits.get() > 0) ? commitGrace : Duration.ZERO));
-            }
+            return operation.await(result, operation::timeout);
         }
         catch (TimeoutException ex) {
             String reason = (operation.abandon(result) ? "no response within " + this.workLimit.toMillis() + " ms"
@@ -167,7 +172,10 @@ public final class SqlExecutor {
                             + "; the pool is exhausted or cannot reach the database")
                     + " (processhub.durability.time-limit)"
                     + Optional.ofNullable(this.dialect).map(Dialect::timeoutHint).orElse("");
-            pause(reason, PAUSE_AFTER_TIMEOUT);
+            // One slow operation must not fail the others.
+            if (Time.since(this.respondedAt).compareTo(this.limit.dividedBy(2)) > 0) {
+                pause(reason, PAUSE_AFTER_TIMEOUT);
+            }
             throw operation.failure(reason);
         }
         catch (ExecutionException ex) {
@@ -246,6 +254,32 @@ public final class SqlExecutor {
         /** The number of commits that were sent and not rejected. */
         private final AtomicInteger commits = new AtomicInteger();
 
+        private final boolean timedByStep;
+
+        private final Duration commitGrace;
+
+        /**
+         * Create an operation.
+         * @param commitGrace how much longer to wait for a commit that has been sent, to
+         * avoid an unknown outcome
+         */
+        Operation(boolean timedByStep, Duration commitGrace) {
+            this.timedByStep = timedByStep;
+            this.commitGrace = commitGrace;
+        }
+
+        @Override
+        void beginStep() {
+            if (this.timedByStep) {
+                super.beginStep();
+            }
+        }
+
+        private void responded() {
+            SqlExecutor.this.respondedAt = Time.nanos();
+            beginStep();
+        }
+
         <T> T runWithRetry(Work<T> work) throws SQLException, InterruptedException {
             long begin = Time.nanos();
             for (int attempt = 1;; attempt++) {
@@ -268,6 +302,7 @@ public final class SqlExecutor {
             Connection borrowed = connect();
             try {
                 attach(borrowed);
+                beginStep();
                 return run(work, borrowed);
             }
             catch (SQLException ex) {
@@ -296,6 +331,7 @@ public final class SqlExecutor {
 
         private <T> T run(Work<T> work, Connection borrowed) throws SQLException {
             SqlSession session = dialect(borrowed).open(borrowed, SqlExecutor.this.workLimit, this::commit);
+            session.onResponse(this::responded);
             boolean manualCommit = !borrowed.getAutoCommit();
             if (manualCommit) {
                 borrowed.setAutoCommit(true);
@@ -339,8 +375,9 @@ public final class SqlExecutor {
             }
         }
 
-        synchronized Duration extraTime() {
-            return (connection() != null) ? SqlExecutor.this.workLimit.minus(SqlExecutor.this.limit) : Duration.ZERO;
+        synchronized Duration timeout() {
+            return ((connection() != null) ? SqlExecutor.this.workLimit : SqlExecutor.this.limit)
+                .plus((this.commits.get() > 0) ? this.commitGrace : Duration.ZERO);
         }
 
         /** Prevent further commits, and return whether the work has a connection. */
@@ -351,11 +388,17 @@ public final class SqlExecutor {
                 return false;
             }
             // An interrupt during a statement can close an embedded database.
-            CompletableFuture.delayedExecutor(ABORT_DELAY.toNanos(), TimeUnit.NANOSECONDS, SqlExecutor.this.threads)
-                .execute(() -> {
-                    ServerSessions.awaitIdle(SqlExecutor.this.database, this::connection);
+            SqlExecutor.this.threads.execute(() -> {
+                DataSource source = SqlExecutor.this.database;
+                Duration latency = (source instanceof HubConnectionPool pool) ? pool.latency() : Duration.ZERO;
+                try {
+                    var _ = result.get(ABORT_DELAY.plus(latency).toNanos(), TimeUnit.NANOSECONDS);
+                }
+                catch (ExecutionException | TimeoutException | InterruptedException ex) {
+                    ServerSessions.awaitIdle(source, latency, this::connection);
                     abort();
-                });
+                }
+            });
             return true;
         }
 

@@ -86,12 +86,14 @@ public final class UnpooledHikariDataSource extends AbstractDataSource {
      * {@code DataSource} switches to another Hikari pool, and when the user or catalog
      * changes.
      */
-    public HubConnectionPool pool(int size, Duration maxLifetime) throws SQLException {
+    public HubConnectionPool pool(HubConnectionPool.Settings settings) throws SQLException {
         long configured = this.application.unwrap(HikariDataSource.class).getMaxLifetime();
         return new HubConnectionPool(this, PrimaryServer.of(this.application), () -> {
             HikariDataSource pool = this.application.unwrap(HikariDataSource.class);
             return Arrays.<@Nullable Object>asList(pool, pool.getCredentials().getUsername(), pool.getCatalog());
-        }, size, (configured > 0) ? Duration.ofMillis(configured) : maxLifetime);
+        }, (configured > 0)
+                ? new HubConnectionPool.Settings(settings.size(), settings.timeout(), Duration.ofMillis(configured))
+                : settings);
     }
 
     /**

@@ -1,0 +1,172 @@
+package io.processhub.internal.store.jdbc.session;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+import javax.sql.DataSource;
+
+import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.store.jdbc.session.PrimaryServer.Tracked;
+import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Checks on a connection of its own that a server is still the primary, so that busy
+ * connections need not. It regularly opens a new connection, because a primary that was
+ * cut off from its standby does not know that it has been replaced. It runs only while
+ * the hub uses the database. Thread-safe; no method blocks.
+ */
+final class PrimaryWatcher {
+
+    private static final Logger log = EscapingLogger.of(PrimaryWatcher.class);
+
+    static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
+    /** How often a new connection checks where the database's name leads. */
+    static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
+
+    /** The default of HikariCP, beyond which the application's own pool fails too. */
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
+
+    private final PrimaryServer primary;
+
+    /** The thread that is opening the next connection. */
+    private @Nullable Thread login;
+
+    private long loginAt = Time.nanos();
+
+    private long nextLogin = this.loginAt;
+
+    private long usedAt = this.loginAt;
+
+    private @Nullable Tracked current;
+
+    /** When the current connection's response is late, if it is waiting for one. */
+    private @Nullable Long lateAt;
+
+    private volatile long responses;
+
+    private volatile Duration latency = Duration.ZERO;
+
+    PrimaryWatcher(PrimaryServer primary) {
+        this.primary = primary;
+    }
+
+    /**
+     * Record that the hub uses the database, and open a new connection if that is due.
+     */
+    synchronized void watch(DataSource driver) {
+        this.usedAt = Time.nanos();
+        if (this.login != null && Time.since(this.loginAt).compareTo(LOGIN_TIMEOUT) > 0) {
+            this.login.interrupt();
+            this.login = null;
+        }
+        boolean late = this.lateAt != null && Time.hasPassed(this.lateAt);
+        if (this.login == null && (late || Time.hasPassed(this.nextLogin))) {
+            this.lateAt = null;
+            this.loginAt = Time.nanos();
+            this.login = Threads.virtual("processhub-primary-check").start(() -> run(driver));
+        }
+    }
+
+    /** Close the connection, until the hub uses the database again. */
+    void stop() {
+        Tracked last;
+        synchronized (this) {
+            last = this.current;
+            this.current = null;
+            this.login = null;
+            this.nextLogin = Time.nanos();
+        }
+        abort(last);
+    }
+
+    synchronized boolean covers(String server) {
+        return this.current != null && this.current.server().equals(server);
+    }
+
+    /** Return how often the server has responded. */
+    long responses() {
+        return this.responses;
+    }
+
+    /** Return how long the last response took. */
+    Duration latency() {
+        return this.latency;
+    }
+
+    private void run(DataSource driver) {
+        Tracked tracked = null;
+        try (Connection connection = driver.getConnection()) {
+            connection.setAutoCommit(true);
+            long begin = Time.nanos();
+            tracked = this.primary.track(connection);
+            connection.setNetworkTimeout(Runnable::run, (int) PROBE_INTERVAL.toMillis());
+            abort(takeOver(tracked));
+            while (responded(tracked, begin)) {
+                Thread.sleep(CHECK_INTERVAL);
+                begin = expectResponse(tracked);
+                tracked.check();
+            }
+        }
+        catch (SQLException | InterruptedException | RuntimeException ex) {
+            log.debug("Failed to check the database server; its connections check it themselves.", ex);
+        }
+        finally {
+            ended(tracked);
+        }
+    }
+
+    /** Return the connection that is no longer needed. */
+    private synchronized @Nullable Tracked takeOver(Tracked next) {
+        if (!endLogin()) {
+            return null;
+        }
+        Tracked previous = this.current;
+        this.current = next;
+        return previous;
+    }
+
+    private boolean endLogin() {
+        boolean latest = Thread.currentThread().equals(this.login);
+        if (latest) {
+            this.login = null;
+            this.nextLogin = Time.after(PROBE_INTERVAL);
+        }
+        return latest;
+    }
+
+    private synchronized long expectResponse(Tracked tracked) {
+        if (tracked.equals(this.current)) {
+            this.lateAt = Time.after(CHECK_INTERVAL.plus(this.latency).multipliedBy(2));
+        }
+        return Time.nanos();
+    }
+
+    /** Record a response, and return whether to continue with this connection. */
+    private synchronized boolean responded(Tracked tracked, long sentAt) {
+        if (!tracked.equals(this.current)) {
+            return false;
+        }
+        this.lateAt = null;
+        this.latency = Time.since(sentAt);
+        this.responses++;
+        return Time.since(this.usedAt).compareTo(PROBE_INTERVAL) < 0;
+    }
+
+    private synchronized void ended(@Nullable Tracked tracked) {
+        if (!endLogin() && tracked != null && tracked.equals(this.current)) {
+            this.current = null;
+            this.lateAt = null;
+            this.nextLogin = Time.after(CHECK_INTERVAL);
+        }
+    }
+
+    private static void abort(@Nullable Tracked tracked) {
+        ServerSessions.abort((tracked != null) ? tracked.connection() : null);
+    }
+
+}
