@@ -18,16 +18,15 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.StartupWait;
+import io.processhub.internal.store.StateRows;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.WriteMonitor;
 import io.processhub.internal.store.jdbc.JdbcChildTable;
-import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.store.jdbc.JdbcTransactionalStore;
 import io.processhub.internal.store.jdbc.SchemaCheck;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.session.HubConnectionPool;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
-import io.processhub.runtime.EntityStore;
 import io.processhub.runtime.NotStoredException;
 import org.slf4j.Logger;
 
@@ -124,12 +123,12 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
     }
 
     /**
-     * Return the store for transactions and messages. The application also starts without
-     * their tables.
+     * Return the rows of states, keys and messages. The application also starts without
+     * the tables of the last two.
      */
-    TransactionalStore transactionalStore(DurabilityProperties properties, InstantSource clock,
-            ListableBeanFactory beans) {
-        TransactionalStore store = new JdbcTransactionalStore(this.connections, this.tables, this.hubId,
+    StateRows stateRows(DurabilityProperties properties, InstantSource clock, ListableBeanFactory beans,
+            WriteMonitor monitor) {
+        JdbcTransactionalStore store = new JdbcTransactionalStore(this.connections, this.tables, this.hubId,
                 PropertyValidation.under(PREFIX, () -> properties.toTransactions(clock)));
         try (StartupWait _ = StartupWait.begin("for the database of " + PREFIX)) {
             if (shouldCreateSchema(properties, this.source)) {
@@ -146,16 +145,12 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
                     FailureText.withRoot(ex));
         }
         TestRows.cleanUpEntities(this, beans);
-        return store;
+        return new StateRows(store.states(), store, monitor, clock);
     }
 
     ChildTable childTable(Set<ChildKey> retainedKeys, WriteMonitor monitor) {
         return new JdbcChildTable(new SqlExecutor(this.connections, this.timeout), this.tables.prefix() + "CHILD",
                 this.hubId, retainedKeys, monitor);
-    }
-
-    EntityStore entityStore() {
-        return new JdbcEntityStore(this.connections, this.tables, this.hubId, this.timeout);
     }
 
     static boolean shouldCreateSchema(DurabilityProperties properties, DataSource database) {

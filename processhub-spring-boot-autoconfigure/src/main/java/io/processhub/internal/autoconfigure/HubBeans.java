@@ -271,8 +271,7 @@ public final class HubBeans {
         if (!entityTypes.isEmpty()) {
             database.requireEntityTable(this.properties.durability());
         }
-        return new StateRows(database.entityStore(),
-                database.transactionalStore(this.properties.durability(), clock(), this.factory), monitor, clock());
+        return database.stateRows(this.properties.durability(), clock(), this.factory, monitor);
     }
 
     private Clock clock() {

@@ -26,6 +26,7 @@ import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
 import io.processhub.internal.store.jdbc.dialect.EntityTable;
+import io.processhub.internal.store.jdbc.dialect.RowAddresses;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
@@ -49,10 +50,14 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
 
     /** Create a store. The database is not accessed yet. */
     public JdbcEntityStore(DataSource database, DurableTables tables, String hubId, Duration timeout) {
+        this(database, new EntityTable(tables.entityTable(), hubId, new RowAddresses(() -> false)), timeout);
+    }
+
+    JdbcEntityStore(DataSource database, EntityTable entities, Duration timeout) {
         this.executor = new SqlExecutor(database, timeout);
-        this.table = tables.entityTable();
-        this.hubId = hubId;
-        this.entities = new EntityTable(this.table, hubId);
+        this.table = entities.name();
+        this.hubId = entities.hubId();
+        this.entities = entities;
     }
 
     /**

@@ -33,6 +33,7 @@ import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
 import io.processhub.internal.store.jdbc.dialect.EntityTable;
+import io.processhub.internal.store.jdbc.dialect.RowAddresses;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
@@ -87,13 +88,20 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     /** Create a store. The database is not accessed yet. */
     public JdbcTransactionalStore(DataSource database, DurableTables tables, String hubId, Settings settings) {
         this.executor = new SqlExecutor(database, settings.timeout());
-        this.states = new JdbcEntityStore(database, tables, hubId, settings.timeout());
+
         this.keys = new KeyTable(tables.prefix() + "KEY", hubId, settings.keyRetention());
         this.messages = new JdbcMessageStore(this.executor, tables.prefix() + "MESSAGE", hubId);
-        this.entities = new EntityTable(tables.entityTable(), hubId);
+        this.entities = new EntityTable(tables.entityTable(), hubId,
+                new RowAddresses(() -> this.messages.longSnapshot() != null));
+        this.states = new JdbcEntityStore(database, this.entities, settings.timeout());
         this.tables = List.of(this.entities.name(), this.keys.table(), tables.prefix() + "MESSAGE");
         this.settings = settings;
         this.matcher = new DatabaseMatcher(database, this.executor, settings.timeout());
+    }
+
+    /** Return the store for the writes that have neither keys nor messages. */
+    public JdbcEntityStore states() {
+        return this.states;
     }
 
     @Override
@@ -218,10 +226,9 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 .map(Replace.class::cast)
                 .sorted(Comparator.comparing(Replace::key))
                 .toList();
-            Sql sql = combined.replaceWithAttachments(this.entities, rows,
+            return combined.replaceWithAttachments(session, this.entities, rows,
                     new CombinedStatements.Keys(this.keys.table(), receipts, this.keys::id),
-                    this.messages.changesOf(commits));
-            return session.update(sql, (count) -> count.getInt(1)).getFirst() == rows.size();
+                    this.messages.changesOf(commits)) == rows.size();
         }
         if (!writeInTurn(session, writes, receipts) || !this.messages.apply(session, changes)) {
             return false;
@@ -251,7 +258,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         Attachments others = commit.attachments();
         CombinedStatements combined = session.dialect().combinedStatements();
         if (combined == null || !(commit.write() instanceof Replace write) || others.purge()
-                || !others.messages().isEmpty() || others.receipts().size() > 1) {
+                || !others.messages().isEmpty() || others.receipts().size() > 1
+                || this.entities.addresses().areUseful()) {
             return apply(session, List.of(commit));
         }
         Sql sql = combined.replaceOrRollBack(this.entities, write);

@@ -5,6 +5,8 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +17,7 @@ import java.util.function.LongSupplier;
 
 import javax.sql.DataSource;
 
+import io.processhub.ChildKey;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
 import io.processhub.ProcessHubTemplate;
@@ -22,7 +25,13 @@ import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.durability.DurableTables;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.store.Attachments;
+import io.processhub.internal.store.ConditionalEntityStore.Expected;
+import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StateEnvelope.Receipt;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.runtime.EntityStore;
 import io.processhub.support.Counters;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
@@ -180,6 +189,57 @@ class LongSnapshotClusterTest {
             });
             assertThat(jdbc.queryForList("select 1 from PROCESSHUB_KEY")).isEmpty();
         }
+    }
+
+    @Test
+    void writesOfBusyEntitiesSkipTheirEarlierVersions() throws SQLException {
+        try (TestDatabase server = TestDatabase.postgres();
+                SingleConnectionDataSource database = new SingleConnectionDataSource(server.url(), true);
+                Connection backup = DriverManager.getConnection(server.url())) {
+            DurableTables tables = new DurableTables(DurableTables.PREFIX);
+            tables.createForTransactions(database);
+            JdbcTransactionalStore store = new JdbcTransactionalStore(database, tables, "hub",
+                    new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
+                            Duration.ofDays(1), InstantSource.system()));
+            JdbcTemplate jdbc = new JdbcTemplate(database);
+            new JdbcTemplate(new SingleConnectionDataSource(backup, true))
+                .execute("begin isolation level repeatable read; select 1");
+            jdbc.execute("""
+                    insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version)
+                        select 'hub', n, 1, 0 from generate_series(0, 7) n;
+                    do $$ begin for i in 1..1500 loop update PROCESSHUB_ENTITY set version = 0; end loop; end $$""");
+            await().until(() -> {
+                store.messages().checkSnapshots();
+                return store.messages().longSnapshot() != null;
+            });
+            LongSupplier pages = () -> {
+                jdbc.execute("select pg_stat_force_next_flush()");
+                return jdbc.queryForObject("select heap_blks_read + heap_blks_hit from pg_statio_user_tables"
+                        + " where relname = 'processhub_entity'", Long.class);
+            };
+            long tablePages = jdbc.queryForObject("select pg_relation_size('PROCESSHUB_ENTITY') / 8192", Long.class);
+            long before = pages.getAsLong();
+
+            for (int i = 0; i < 400; i++) {
+                store.messages().checkSnapshots();
+                assertThat(store.commit(List.of(write(i % 8, 1, i / 8, i % 3 == 0)))).isTrue();
+            }
+
+            assertThat((pages.getAsLong() - before) / 400).isLessThan(tablePages / 4);
+            jdbc.execute("update PROCESSHUB_ENTITY set epoch = 2 where child_key <> '2'");
+            assertThat(store.commit(List.of(write(0, 1, 50, true)))).as("fenced write").isFalse();
+            assertThat(store.commit(List.of(write(1, 2, 50, true)))).as("write of a row that has moved").isTrue();
+            assertThat(store.commit(List.of(write(2, 1, 49, false)))).as("write on an older version").isFalse();
+        }
+    }
+
+    private static TransactionalStore.Commit write(int entity, long epoch, long version, boolean withKey) {
+        ChildKey key = ChildKey.of(Integer.toString(entity));
+        return new TransactionalStore.Commit(key,
+                new Replace(key, new Expected(epoch, version, version),
+                        new EntityStore.Entry(epoch, version + 1, null, null)),
+                new Attachments(withKey ? Map.of(UUID.randomUUID(), new Receipt(0, 0, null, null, 0)) : Map.of(),
+                        List.of(), false));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.processhub.internal.store.jdbc.dialect;
 
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -43,8 +44,9 @@ public interface CombinedStatements {
 
     /**
      * Replace rows if all consumed messages exist, store the keys and messages of those
-     * that were replaced, and select their number.
+     * that were replaced, and return their number.
      */
-    Sql replaceWithAttachments(EntityTable table, List<Replace> rows, Keys keys, Messages messages);
+    int replaceWithAttachments(SqlSession session, EntityTable table, List<Replace> rows, Keys keys, Messages messages)
+            throws SQLException;
 
 }

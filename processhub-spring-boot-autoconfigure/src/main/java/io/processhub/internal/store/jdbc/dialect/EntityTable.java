@@ -13,7 +13,7 @@ import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.runtime.EntityStore.Entry;
 
 /** The parts of statements for a hub's entities that are the same in all databases. */
-public record EntityTable(String name, String hubId) {
+public record EntityTable(String name, String hubId, RowAddresses addresses) {
 
     public static final String COLUMNS = "hub_id, child_key, epoch, version, content, alarm_at";
 

@@ -214,8 +214,7 @@ final class PostgresDialect implements Dialect {
 
     @Override
     public int replaceEntities(SqlSession session, EntityTable table, List<Replace> rows) throws SQLException {
-        return (rows.size() > 1) ? session.update(PostgresEntitySql.replace(table, rows))
-                : table.replace(session, rows.getFirst());
+        return PostgresEntitySql.replace(session, table, rows);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.processhub.internal.store.jdbc.dialect;
 
+import java.sql.SQLException;
 import java.sql.Types;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,8 @@ final class PostgresEntitySql implements CombinedStatements {
      * messages are inserted.
      */
     private static final String IF_WRITTEN = " where (child_key in (select child_key from written)) is true";
+
+    private static final String GIVEN = "child_key, content, epoch, version, alarm_at, written_at, old_epoch, min_version, max_version";
 
     private PostgresEntitySql() {
     }
@@ -81,22 +84,31 @@ final class PostgresEntitySql implements CombinedStatements {
                 expected.maxVersion());
     }
 
-    static Sql replace(EntityTable table, List<Replace> rows) {
-        return new Sql(PostgresDialect.CACHED_PLAN).add(upsert(table, rows, new Sql("")));
+    static int replace(SqlSession session, EntityTable table, List<Replace> rows) throws SQLException {
+        if (table.addresses().areUseful()) {
+            return executeAtAddresses(session, table, new Sql(PostgresDialect.CACHED_PLAN + "with ")
+                .add(writtenAtAddresses(table, rows, new Sql("true"))));
+        }
+        return (rows.size() > 1)
+                ? session.update(new Sql(PostgresDialect.CACHED_PLAN).add(upsert(table, rows, new Sql("true"))))
+                : table.replace(session, rows.getFirst());
     }
 
     @Override
-    public Sql replaceWithAttachments(EntityTable table, List<Replace> rows, Keys keys, Messages messages) {
+    public int replaceWithAttachments(SqlSession session, EntityTable table, List<Replace> rows, Keys keys,
+            Messages messages) throws SQLException {
         Sql sql = new Sql(PostgresDialect.CACHED_PLAN + "with ");
-        Sql condition = new Sql("");
+        Sql condition = new Sql("true");
         if (!messages.consumed().isEmpty()) {
             sql.add("held as (select child_key, slot from unnest(?::text[], ?::text[], ?::text[], ?::text[]) c (child_key, slot, id, status), lateral (select from "
                     + messages.table()
                     + " m where m.slot = c.slot and m.id = c.id and m.status = c.status for update) found), ",
                     Sql.textColumns(messages.consumed()));
-            condition.add(" where (select count(distinct slot) from held) = ?", messages.consumed().size());
+            condition = new Sql("(select count(distinct slot) from held) = ?", messages.consumed().size());
         }
-        sql.add("written as (").add(upsert(table, rows, condition)).add(" returning e.child_key)");
+        boolean addressed = table.addresses().areUseful();
+        sql.add(addressed ? writtenAtAddresses(table, rows, condition)
+                : new Sql("written as (").add(upsert(table, rows, condition)).add(" returning e.child_key)"));
         if (!keys.receipts().isEmpty()) {
             sql.add(insertKeys(keys, table.hubId()));
         }
@@ -107,7 +119,36 @@ final class PostgresEntitySql implements CombinedStatements {
         if (!messages.sent().isEmpty()) {
             sql.add(insertMessages(messages));
         }
-        return sql.add(" select count(*) from written");
+        return addressed ? executeAtAddresses(session, table, sql)
+                : session.update(sql.add(" select count(*) from written"), (count) -> count.getInt(1)).getFirst();
+    }
+
+    /**
+     * Return the query {@code written}, which looks up only those rows by key that are no
+     * longer at their addresses. The concatenations keep the planner from using an index.
+     */
+    private static Sql writtenAtAddresses(EntityTable table, List<Replace> rows, Sql condition) {
+        Object addresses = rows.stream().map((row) -> table.addresses().of(row.key())).toArray(String[]::new);
+        return new Sql("given as (select * from ").add(unnest(rows))
+            .add(" with ordinality s (" + GIVEN + ", place)), direct as (update " + table.name()
+                    + " e set epoch = s.epoch," + " version = s.version, content = s.content, alarm_at = s.alarm_at,"
+                    + " written_at = coalesce(s.written_at, e.written_at) from given s"
+                    + " where e.ctid = (?::text[]::tid[])[s.place::int] and e.hub_id || '' = ? and e.child_key || '' = s.child_key"
+                    + " and e.epoch = s.old_epoch and e.version between s.min_version and s.max_version and ",
+                    addresses, table.hubId())
+            .add(condition)
+            .add(" returning e.child_key, e.ctid as address), by_key as (")
+            .add(upsert(table, new Sql("(select * from given where child_key not in (select child_key from direct)) s"),
+                    true, condition))
+            .add(" returning e.child_key, e.ctid as address),"
+                    + " written as (select * from direct union all select * from by_key)");
+    }
+
+    private static int executeAtAddresses(SqlSession session, EntityTable table, Sql written) throws SQLException {
+        return session.update(written.add(" select child_key, address::text from written"), (row) -> {
+            table.addresses().put(ChildKey.of(row.getString(1)), row.getString(2));
+            return true;
+        }).size();
     }
 
     private static Sql insertMessages(Messages messages) {
@@ -147,23 +188,30 @@ final class PostgresEntitySql implements CombinedStatements {
      * gets none.
      */
     private static Sql upsert(EntityTable table, List<Replace> rows, Sql condition) {
-        boolean timed = rows.stream().anyMatch((row) -> row.writtenAt() != 0);
-        String columns = EntityTable.COLUMNS + (timed ? ", written_at" : "");
-        return new Sql("insert into " + table.name() + " as e (" + columns + ") select " + columns)
-            .add(" from unnest(?::text[], ?::bytea[]",
-                    rows.stream().map((row) -> row.key().value()).toArray(String[]::new),
-                    rows.stream().map((row) -> row.entry().content()).toArray(byte[][]::new))
-            .add(", ?::bigint[]".repeat(7), numbers(rows, (row) -> row.entry().epoch()),
+        return upsert(table, unnest(rows).add(" s (" + GIVEN + ")"),
+                rows.stream().anyMatch((row) -> row.writtenAt() != 0), condition);
+    }
+
+    /** Return a table with the columns {@link #GIVEN}. */
+    private static Sql unnest(List<Replace> rows) {
+        return new Sql("unnest(?::text[], ?::bytea[]",
+                rows.stream().map((row) -> row.key().value()).toArray(String[]::new),
+                rows.stream().map((row) -> row.entry().content()).toArray(byte[][]::new))
+            .add(", ?::bigint[]".repeat(7) + ")", numbers(rows, (row) -> row.entry().epoch()),
                     numbers(rows, (row) -> row.entry().version()),
                     numbers(rows, (row) -> (row.entry().alarm() != null) ? row.entry().alarm().toEpochMilli() : null),
                     numbers(rows, (row) -> (row.writtenAt() != 0) ? row.writtenAt() : null),
                     numbers(rows, (row) -> row.expected().epoch()), numbers(rows, (row) -> row.expected().minVersion()),
-                    numbers(rows, (row) -> row.expected().maxVersion()))
-            .add(") s (child_key, content, epoch, version, alarm_at, written_at, old_epoch, min_version, max_version),"
-                    + " lateral (select hub_id from " + table.name()
-                    + " t where t.hub_id = ? and t.child_key = s.child_key"
+                    numbers(rows, (row) -> row.expected().maxVersion()));
+    }
+
+    private static Sql upsert(EntityTable table, Sql given, boolean timed, Sql condition) {
+        String columns = EntityTable.COLUMNS + (timed ? ", written_at" : "");
+        return new Sql("insert into " + table.name() + " as e (" + columns + ") select " + columns + " from ")
+            .add(given)
+            .add(", lateral (select hub_id from " + table.name() + " t where t.hub_id = ? and t.child_key = s.child_key"
                     + " and t.epoch = s.old_epoch and t.version between s.min_version and s.max_version"
-                    + " for no key update) matched", table.hubId())
+                    + " for no key update) matched where ", table.hubId())
             .add(condition)
             .add(" on conflict (hub_id, child_key) do update set epoch = excluded.epoch,"
                     + " version = excluded.version, content = excluded.content, alarm_at = excluded.alarm_at")
