@@ -118,6 +118,10 @@ public final class HubHealthIndicator implements HealthIndicator {
         if (messages.late() || messages.dead() > 0) {
             details.put("messages", messages);
         }
+        List<String> noProgress = hub.noProgress();
+        if (!noProgress.isEmpty()) {
+            details.put("noProgress", noProgress);
+        }
         List<String> pauses = hub.messages().pauses().describe(MAX_PAUSES);
         if (!pauses.isEmpty()) {
             details.put("messagePauses", pauses);

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.AlarmListener;
@@ -86,6 +87,17 @@ public final class AlarmTimer {
         return this.running ? AlarmStatus.NONE : new AlarmStatus(Duration.between(alarm, now), 0, null);
     }
 
+    /**
+     * Return whether the alarm is due, and neither a failure nor a call explains that.
+     */
+    boolean isWaiting(Instant now) {
+        return this.incarnation.state().isAlarmDue(now) && !isFailing() && !this.incarnation.mailbox().isExecuting();
+    }
+
+    boolean isRunning() {
+        return this.running;
+    }
+
     private void submit(BackgroundWork.Task slot) {
         try {
             if (!this.incarnation.submit(Kind.ALARM, "onAlarm", true, (bean) -> deliverInSlot(bean, slot)).join()) {
@@ -103,6 +115,7 @@ public final class AlarmTimer {
             return;
         }
         this.running = true;
+        this.admission.attempts().increment();
         try {
             deliver(bean);
         }
@@ -191,13 +204,13 @@ public final class AlarmTimer {
     }
 
     /** Where alarms wait for their turn. In a mailbox, they would delay calls. */
-    record Admission(BackgroundWork work, WorkKind kind) {
+    record Admission(BackgroundWork work, WorkKind kind, LongAdder attempts) {
 
         /** How long a slot is reserved for an alarm that waits behind calls. */
         private static final Duration RESERVATION = Duration.ofMillis(100);
 
         Admission(BackgroundWork work, int limit) {
-            this(work, new WorkKind("alarms", limit, limit, limit, RESERVATION, false, true));
+            this(work, new WorkKind("alarms", limit, limit, limit, RESERVATION, false, true), new LongAdder());
         }
 
     }

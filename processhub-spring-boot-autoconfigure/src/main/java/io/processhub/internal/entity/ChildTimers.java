@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
@@ -126,6 +127,21 @@ public final class ChildTimers {
     /** Return the condition of the alarms of this member's children. */
     public AlarmStatus alarms() {
         return new AlarmStatus(Duration.ZERO, 0, this.failedAlarm.get()).plus(this.status);
+    }
+
+    /** Return whether an alarm is running, or has begun since the last call. */
+    public boolean takeProgress() {
+        return this.dispatcher.attempts().sumThenReset() > 0 || watchedAlarms().anyMatch(AlarmTimer::isRunning);
+    }
+
+    /** Return whether an alarm is due although its child could handle it. */
+    public boolean hasWaitingAlarm() {
+        Instant now = this.settings.clock().instant();
+        return watchedAlarms().anyMatch((alarm) -> alarm.isWaiting(now));
+    }
+
+    private Stream<AlarmTimer> watchedAlarms() {
+        return this.watched.stream().flatMap((key) -> Stream.ofNullable(this.alarms.get(key)));
     }
 
     private synchronized boolean check() {

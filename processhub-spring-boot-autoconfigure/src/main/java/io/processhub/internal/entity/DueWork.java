@@ -1,12 +1,14 @@
 package io.processhub.internal.entity;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -28,7 +30,9 @@ public final class DueWork {
 
     private final LogThrottle failures = new LogThrottle(log);
 
-    private long lastSuccess = Time.nanos();
+    private volatile long lastSuccess = Time.nanos();
+
+    private volatile @Nullable String failure;
 
     /** One kind of work in one store. Used by one thread at a time. */
     public interface Source {
@@ -55,6 +59,12 @@ public final class DueWork {
         this.enabled = enabled;
     }
 
+    /** Return a clause that says why polling has not succeeded for ten intervals. */
+    public @Nullable String problem() {
+        return (Time.since(this.lastSuccess).compareTo(INTERVAL.multipliedBy(10)) < 0) ? null : "the hub cannot "
+                + this.action + " (" + Objects.requireNonNullElse(this.failure, "the poll has not completed") + ")";
+    }
+
     /** Poll the source, or let it release its resources. This method blocks. */
     public synchronized void run() {
         try {
@@ -65,9 +75,11 @@ public final class DueWork {
                 this.source.idle();
             }
             this.lastSuccess = Time.nanos();
+            this.failure = null;
         }
         catch (Exception | Error ex) {
             String cause = FailureText.withRoot(ex);
+            this.failure = cause;
             this.source.failed(Time.since(this.lastSuccess), cause);
             if (this.enabled.getAsBoolean()) {
                 this.failures.warn("", "Failed to {}; will retry every second: {}", this.action, cause);

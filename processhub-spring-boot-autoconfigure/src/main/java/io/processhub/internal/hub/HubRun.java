@@ -2,6 +2,7 @@ package io.processhub.internal.hub;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -172,6 +173,10 @@ final class HubRun {
                     "The stored state cannot be read on this member. It has neither the votes of all members"
                             + " nor a recent commit, so its database may be a former primary.");
         }
+    }
+
+    List<String> noProgress() {
+        return this.work.noProgress();
     }
 
     Vitals vitals() {

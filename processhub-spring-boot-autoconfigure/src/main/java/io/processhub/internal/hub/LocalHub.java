@@ -503,6 +503,11 @@ public final class LocalHub implements Hub {
         return this.run.vitals();
     }
 
+    /** Describe this member's due messages and alarms that make no progress. */
+    public List<String> noProgress() {
+        return this.run.noProgress();
+    }
+
     /** Return the configured peers if this member has reached none of them. */
     public List<String> unreachedPeers() {
         return this.cluster.unreachedPeers();

@@ -13,6 +13,7 @@ import io.processhub.internal.entity.Entities;
 import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.entity.UndefinedTypes;
 import io.processhub.internal.message.MessagePoller;
+import io.processhub.internal.message.MessagePurge;
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.range.RangeConversion;
@@ -23,6 +24,7 @@ import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,8 @@ final class PeriodicWork {
 
     private final UndefinedTypes undefinedTypes;
 
+    private final WorkProgress progress;
+
     private final Job conversion;
 
     /** Retries and timeouts of calls must not wait for a scan of all entities. */
@@ -86,6 +90,7 @@ final class PeriodicWork {
                 (key) -> calling.calls().call(key, Reactivation.ACTIVATE, new Object[0], ChildClient.TIMEOUT),
                 member.locator()::pollsFor, member.background(), setup.types(), setup.states());
         this.messages = new MessagePoller(hosting.delivery(), member.locator()::pollsFor);
+        this.progress = new WorkProgress(member, hosting.delivery().stalls(), this.host.timers(), this.entities);
         this.states = new StateMaintenance(hosting.threads(), hosting.ranges(), hosting.checkpoints(), setup.types(),
                 setup.cluster()::isMerging,
                 new PassivatedEntityLoss(hosting.registry(), hosting.checkpoints(), setup.types()));
@@ -140,7 +145,8 @@ final class PeriodicWork {
 
     private void startPolling(ChildTypes types) {
         this.states.passivated().ifPresent((source) -> poll("check the passivated entities", source));
-        this.entities.createAlarmPollers().forEach((source) -> poll("poll the alarms of passivated entities", source));
+        this.entities.createAlarmPollers()
+            .forEach((source) -> this.progress.watchAlarms(poll("poll the alarms of passivated entities", source)));
         for (String type : types.names()) {
             Duration retention = types.retention(type);
             if (retention != null) {
@@ -152,12 +158,15 @@ final class PeriodicWork {
         if (durable != null && durable.children() != null) {
             poll("compare this member with the database", databaseMaintenance(durable));
         }
-        if (this.setup.states().store().database() != null) {
-            poll("poll the stored messages", this.messages);
+        TransactionalStore database = this.setup.states().store().database();
+        if (database != null) {
+            this.progress.watchMessages(poll("poll the stored messages", this.messages));
+            poll("delete expired messages and keys", new MessagePurge(database, this.member.locator()::pollsFor));
             start(this.hosting.delivery().job());
         }
         poll("search for stored types that no member defines", this.undefinedTypes);
         poll("resume the entities of stopped ranges", resumer());
+        start(Job.every(WorkProgress.INTERVAL, "check the progress of due work", this.progress::check).blocking());
     }
 
     /** Start the jobs that need the registry. */
@@ -195,10 +204,11 @@ final class PeriodicWork {
         }
     }
 
-    private void poll(String action, DueWork.Source source) {
+    private DueWork poll(String action, DueWork.Source source) {
         DueWork poll = new DueWork(action, source, () -> !this.stopped && this.member.isReady());
         this.polls.add(poll);
         Job.every(DueWork.INTERVAL, action, poll::run).blocking().start(this.member.scheduler(), DueWork.INTERVAL);
+        return poll;
     }
 
     /**
@@ -262,6 +272,10 @@ final class PeriodicWork {
 
     StateMaintenance states() {
         return this.states;
+    }
+
+    List<String> noProgress() {
+        return this.progress.problems();
     }
 
     AlarmStatus alarms() {

@@ -66,8 +66,6 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private boolean closed;
 
-    private int startedCalls;
-
     /**
      * Whether this mailbox is registered with the {@link ExecutionMonitor}, which
      * periodically drops its expired calls.
@@ -181,16 +179,6 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private synchronized List<MailboxWork> remove(Predicate<MailboxWork> condition) {
         return this.waiting.remove(condition);
-    }
-
-    /** Return work to its source, unless it has started. */
-    public void withdraw(MailboxWork work) {
-        giveBack(remove((queued) -> queued == work));
-    }
-
-    /** Return a number that changes whenever a call starts. */
-    public synchronized int startedCalls() {
-        return this.startedCalls;
     }
 
     /**
@@ -313,7 +301,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             throw ex;
         }
         this.running = LazyCollections.with(this.running, thread, identity);
-        this.startedCalls++;
+
         return true;
     }
 

@@ -2,7 +2,11 @@ package io.processhub.internal.message;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 
 import io.processhub.ChildKey;
@@ -35,6 +39,8 @@ final class BacklogLimit {
 
     private final CoalescingTasks<ChildKey> recounts = new CoalescingTasks<>("processhub-count", this::count, (receiver,
             failure) -> log.debug("Failed to count the messages of child {}; will retry.", receiver, failure));
+
+    private final Map<ChildKey, CompletableFuture<Integer>> counts = new ConcurrentHashMap<>();
 
     private static final class Estimate {
 
@@ -76,7 +82,7 @@ final class BacklogLimit {
                 return false;
             }
         }
-        return count(receiver) < this.limit && admit(receiver);
+        return sharedCount(receiver) < this.limit && admit(receiver);
     }
 
     /** Record that a poll has found at least this many due messages. */
@@ -84,6 +90,31 @@ final class BacklogLimit {
         if (due >= this.step) {
             Estimate estimate = estimate(receiver);
             estimate.added = Math.max(estimate.added, due - estimate.counted);
+        }
+    }
+
+    /** The senders to a full receiver would otherwise queue for the database. */
+    private int sharedCount(ChildKey receiver) {
+        CompletableFuture<Integer> own = new CompletableFuture<>();
+        CompletableFuture<Integer> running = this.counts.putIfAbsent(receiver, own);
+        if (running != null) {
+            try {
+                return running.join();
+            }
+            catch (CompletionException ex) {
+                throw (ex.getCause() instanceof RuntimeException failure) ? failure : ex;
+            }
+        }
+        try {
+            int due = count(receiver);
+            this.counts.remove(receiver);
+            own.complete(due);
+            return due;
+        }
+        catch (RuntimeException | Error ex) {
+            this.counts.remove(receiver);
+            own.completeExceptionally(ex);
+            throw ex;
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.ProcessHubException;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
@@ -29,7 +30,7 @@ final class CallerTransaction implements TransactionSynchronization {
      * The number of receivers and lanes to announce after the commit. Polling finds any
      * others.
      */
-    private static final int MAX_NOTIFIED = 1000;
+    private static final Size MAX_NOTIFIED = Size.of("CallerTransaction.MAX_NOTIFIED", 1000);
 
     private final Map<Object, MessageDelivery.Notice> notices = new LinkedHashMap<>();
 
@@ -59,7 +60,7 @@ final class CallerTransaction implements TransactionSynchronization {
         transaction.shared.add(change);
         transaction.late = true;
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
-                && transaction.notices.size() < MAX_NOTIFIED) {
+                && transaction.notices.size() < MAX_NOTIFIED.get()) {
             MessageDelivery.Notice notice = delivery.noticeOf(message);
             transaction.notices.putIfAbsent(notice.subject(), notice);
         }

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.protocol.LimitMessage.TurnState;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +52,7 @@ final class FairQueue {
     /** What a turn costs each priority, from the highest to the lowest. */
     private static final List<Integer> STRIDES = List.of(1, 3, 9);
 
-    private static final int MAX_READ_AHEAD = 64;
+    private static final Size MAX_READ_AHEAD = Size.of("FairQueue.MAX_READ_AHEAD", 64);
 
     /** How often pauses and postponed turns are checked. */
     private static final long RECHECK = Duration.ofMillis(250).toNanos();
@@ -306,7 +307,11 @@ final class FairQueue {
             }
             if (unread && !braked) {
                 int share = (this.waiting < MAX_WAITING) ? MAX_WAITING / 10 / this.lanes.size() : 1;
-                return lane.beginRead(Math.clamp(share, 1, MAX_READ_AHEAD), millis);
+                // A lane that catches up has no turns, so it must not need many queries.
+                int room = Math.min(MAX_WAITING - this.waiting, LaneWindow.MAX_RECEIVERS - lane.size());
+                return lane.beginRead((lane.isCatchingUp() && !isCrowded())
+                        ? Math.clamp(room, 1, LaneWindow.MAX_PAGE.get()) : Math.clamp(share, 1, MAX_READ_AHEAD.get()),
+                        millis);
             }
             wait = unread ? BRAKE : wait;
         }

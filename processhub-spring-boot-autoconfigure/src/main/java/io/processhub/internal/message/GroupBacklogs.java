@@ -8,13 +8,14 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the due messages by group. Methods block. Thread-safe. */
 public final class GroupBacklogs {
 
-    private static final int MAX_NAMES = 10_000;
+    private static final Size MAX_NAMES = Size.of("GroupBacklogs.MAX_NAMES", 10_000);
 
     private final Census census;
 
@@ -75,7 +76,7 @@ public final class GroupBacklogs {
             StoredMessage any = (name == null && !key.isEmpty()) ? this.inboxes.store().findIn(flow.lane()) : null;
             name = (any != null) ? MessageEncoder.groupOf(any) : name;
         }
-        if (this.names.size() > MAX_NAMES) {
+        if (this.names.size() > MAX_NAMES.get()) {
             this.names.clear();
         }
         if (name != null) {

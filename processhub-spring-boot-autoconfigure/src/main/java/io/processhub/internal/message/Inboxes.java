@@ -4,13 +4,18 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.MessageStore.Head;
 import io.processhub.internal.store.StoredMessage;
 
 /**
@@ -27,11 +32,6 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
      * their messages is unknown.
      */
     static final int SMALL_PAGE = 2;
-
-    /**
-     * How many senders of a lane are tried if each has an earlier message that is paused.
-     */
-    private static final int MAX_SENDERS = 100;
 
     /** Messages in the order of their delivery, and whether others may be due. */
     record Page(List<StoredMessage> messages, boolean more, long readAt) {
@@ -62,12 +62,7 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
         if (!open.isEmpty() || first.size() < limit || this.pauses.holds(new Flow(typeOf(receiver), Lane.NONE))) {
             return new Page(open, !open.isEmpty() && first.size() == limit, now);
         }
-        for (Lane lane : store().lanesOf(receiver, now)) {
-            open = this.pauses.holds(new Flow(typeOf(receiver), lane)) ? List.of() : search(receiver, lane, limit);
-            if (!open.isEmpty()) {
-                break;
-            }
-        }
+        open = searchAll(receiver, (_) -> true, limit);
         return new Page(open, !open.isEmpty(), now);
     }
 
@@ -92,20 +87,36 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
      * continue.
      */
     private List<StoredMessage> search(ChildKey receiver, Lane lane, int limit) {
-        List<String> blocked = new ArrayList<>();
-        while (blocked.size() < MAX_SENDERS) {
-            String sender = store().firstSender(receiver, lane, blocked, now());
-            if (sender == null) {
-                break;
+        String sender = store().firstSender(receiver, lane, now());
+        List<StoredMessage> open = (sender != null) ? nextFrom(receiver, sender, limit) : List.of();
+        return (sender != null && open.isEmpty()) ? searchAll(receiver, lane::equals, limit) : open;
+    }
+
+    /** One query rules out the senders that a pause holds back, however many they are. */
+    private List<StoredMessage> searchAll(ChildKey receiver, Predicate<Lane> wanted, int limit) {
+        List<Head> heads = store().headsOf(receiver, now());
+        Predicate<Flow> paused = this.pauses.check();
+        String type = typeOf(receiver);
+        Map<List<Object>, Long> earliest = heads.stream()
+            .collect(Collectors.toMap((head) -> List.of(head.sender(), head.delayed()), Head::order, Math::min));
+        List<Head> open = heads.stream().filter((head) -> !paused.test(new Flow(type, head.lane()))).toList();
+        Set<String> free = open.stream()
+            .filter((head) -> Objects.equals(earliest.get(List.of(head.sender(), head.delayed())), head.order()))
+            .map(Head::sender)
+            .collect(Collectors.toSet());
+        for (Head head : open) {
+            if (wanted.test(head.lane()) && free.remove(head.sender())) {
+                List<StoredMessage> next = nextFrom(receiver, head.sender(), limit);
+                if (!next.isEmpty()) {
+                    return next;
+                }
             }
-            List<StoredMessage> open = withoutPaused(
-                    DeliveryRules.order(store().nextFrom(receiver, sender, now(), limit), limit));
-            if (!open.isEmpty()) {
-                return open;
-            }
-            blocked.add(sender);
         }
         return List.of();
+    }
+
+    private List<StoredMessage> nextFrom(ChildKey receiver, String sender, int limit) {
+        return withoutPaused(DeliveryRules.order(store().nextFrom(receiver, sender, now(), limit), limit));
     }
 
     private List<StoredMessage> withoutPaused(List<StoredMessage> page) {

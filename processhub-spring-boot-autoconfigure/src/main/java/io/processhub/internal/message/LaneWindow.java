@@ -7,6 +7,7 @@ import java.util.SequencedMap;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ final class LaneWindow {
     static final int MAX_RECEIVERS = 10_000;
 
     /** A page grows to this size while its rows are for receivers that already wait. */
-    private static final int MAX_PAGE = 5000;
+    static final Size MAX_PAGE = Size.of("LaneWindow.MAX_PAGE", 5000);
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -124,6 +125,10 @@ final class LaneWindow {
         return null;
     }
 
+    boolean isCatchingUp() {
+        return this.catchingUp;
+    }
+
     boolean isRoundOver() {
         return this.catchingUp || this.turnsUntilRead <= 0;
     }
@@ -168,9 +173,10 @@ final class LaneWindow {
             this.cursor = Math.max(this.cursor, Lane.before(read.millis() + 1));
             this.catchingUp = false;
         }
-        this.page = (next == 0 && added < read.wanted()) ? Math.min(MAX_PAGE, 8 * read.limit()) : Math.max(1, used);
+        this.page = (next == 0 && added < read.wanted()) ? Math.min(MAX_PAGE.get(), 8 * read.limit())
+                : Math.max(1, used);
         this.turnsUntilRead = this.waiting.size();
-        return added == 0 && used >= MAX_PAGE;
+        return added == 0 && used >= MAX_PAGE.get();
     }
 
     void readFailed() {

@@ -26,6 +26,7 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -37,7 +38,7 @@ final class LimitDispatcher {
 
     private static final Logger log = EscapingLogger.of(LimitDispatcher.class);
 
-    /** A member confirms an offer at once. */
+    /** A member confirms an offer at once. Twice its last response time is added. */
     private static final Duration UNCONFIRMED = Duration.ofMillis(500);
 
     /** How long an overloaded member is passed over, unless one of its turns ends. */
@@ -69,6 +70,12 @@ final class LimitDispatcher {
      */
     private final Map<MemberId, Long> unavailable = new HashMap<>();
 
+    /** How long each member has last taken to confirm an offer. */
+    private final Map<MemberId, Duration> responseTimes = new HashMap<>();
+
+    /** Each member's first offer that has expired unconfirmed. It may only be late. */
+    private final Map<MemberId, OpenTurn> overdue = new HashMap<>();
+
     private long nextExpiry = Time.nanos();
 
     private final Semaphore events = new Semaphore(0);
@@ -79,7 +86,12 @@ final class LimitDispatcher {
 
     private volatile boolean closed;
 
-    private record OpenTurn(ChildKey receiver, MemberId member, long deadline) {
+    private record OpenTurn(long number, ChildKey receiver, MemberId member, @Nullable Long offeredAt, long deadline) {
+
+        OpenTurn confirmed() {
+            return new OpenTurn(this.number, this.receiver, this.member, null, Time.after(SILENCE));
+        }
+
     }
 
     LimitDispatcher(Limit limit, ClusterLimits cluster, Members members, Inboxes inboxes) {
@@ -133,9 +145,13 @@ final class LimitDispatcher {
                 this.unavailable.remove(report.member());
             }
             OpenTurn turn = this.turns.remove(report.turn());
+            OpenTurn timed = (turn != null) ? turn : this.overdue.remove(report.member());
+            if (timed != null && timed.number() == report.turn() && timed.offeredAt() instanceof Long offeredAt) {
+                this.responseTimes.put(report.member(), Time.since(offeredAt));
+            }
             if (turn != null) {
                 if (!report.state().hasEnded()) {
-                    this.turns.put(report.turn(), new OpenTurn(turn.receiver(), turn.member(), Time.after(SILENCE)));
+                    this.turns.put(report.turn(), turn.confirmed());
                 }
                 this.queue.report(turn.receiver(), report.state(), Time.nanos(), millis);
                 wake();
@@ -237,6 +253,7 @@ final class LimitDispatcher {
                 OpenTurn turn = all.next();
                 if (Time.hasPassed(turn.deadline())) {
                     all.remove();
+                    this.overdue.putIfAbsent(turn.member(), turn);
                     this.unavailable.put(turn.member(), Time.after(SILENCE));
                     this.queue.report(turn.receiver(), TurnState.OVERLOADED, Time.nanos(), millis);
                 }
@@ -270,7 +287,8 @@ final class LimitDispatcher {
                 this.queue.report(offer.receiver(), earlier ? TurnState.EMPTY : TurnState.LATER, Time.nanos(), millis);
                 return;
             }
-            this.turns.put(number, new OpenTurn(offer.receiver(), holder, Time.after(UNCONFIRMED)));
+            Duration timeout = UNCONFIRMED.plus(this.responseTimes.getOrDefault(holder, Duration.ZERO).multipliedBy(2));
+            this.turns.put(number, new OpenTurn(number, offer.receiver(), holder, Time.nanos(), Time.after(timeout)));
         }
         this.members.cluster()
             .send(node,

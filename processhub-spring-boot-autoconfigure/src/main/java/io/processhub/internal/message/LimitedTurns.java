@@ -1,12 +1,15 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.mailbox.ChildMailbox;
@@ -18,6 +21,7 @@ import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.protocol.LimitMessage.TurnState;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.time.Time;
@@ -33,8 +37,17 @@ final class LimitedTurns {
     /** After this time without a permit, the dispatcher decides again who is next. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
+    /**
+     * How long a turn first keeps its permits while its receiver is busy. The message
+     * then keeps only its place in the mailbox, and takes new permits when it gets there.
+     */
+    private static final Duration FIRST_GRACE = Duration.ofMillis(500);
+
+    /** How long a message holds up its receiver's calls for those permits. */
+    private static final Duration MAX_RESUME_WAIT = Duration.ofMillis(50);
+
     /** Polling finds the messages of any further receivers. */
-    private static final int MAX_PASSED_OVER = 20_000;
+    private static final Size MAX_PASSED_OVER = Size.of("LimitedTurns.MAX_PASSED_OVER", 20_000);
 
     private final MessageDelivery delivery;
 
@@ -52,14 +65,21 @@ final class LimitedTurns {
      */
     private final Set<ChildKey> passedOver = ConcurrentHashMap.newKeySet();
 
+    /**
+     * The grace periods of the receivers whose messages found no permit at the front of
+     * the mailbox. Each outlasts that wait, so that a full limit starves no busy
+     * receiver.
+     */
+    private final Map<ChildKey, Duration> graces = new ConcurrentHashMap<>();
+
     private final Job job = Job.onDemand(Duration.ofSeconds(1), "report the running limited messages",
             this::repeatReports);
 
-    LimitedTurns(MessageDelivery delivery, Members members, Receivers receivers) {
+    LimitedTurns(MessageDelivery delivery, Members members, Receivers receivers, Permits permits) {
         this.delivery = delivery;
         this.members = members;
         this.receivers = receivers;
-        this.permits = new Permits(members);
+        this.permits = permits;
     }
 
     Job job() {
@@ -108,7 +128,7 @@ final class LimitedTurns {
 
         private final Lane lane;
 
-        private final List<Permits.Permit> held = new ArrayList<>(2);
+        private final List<Permits.Permit> held = new CopyOnWriteArrayList<>();
 
         private LimitMessage.TurnOffer offer;
 
@@ -118,6 +138,15 @@ final class LimitedTurns {
         private TurnState state = TurnState.WAITING;
 
         private String group = "";
+
+        private long queuedAt;
+
+        private boolean arrived;
+
+        /**
+         * Whether the turn has ended for the dispatcher, while its message still waits.
+         */
+        private volatile boolean suspended;
 
         LimitedTurn(LimitMessage.TurnOffer offer) {
             this.offer = offer;
@@ -133,6 +162,9 @@ final class LimitedTurns {
 
         private void change(TurnState next) {
             synchronized (LimitedTurns.this) {
+                if (this.suspended) {
+                    return;
+                }
                 this.state = (this.taken && (next == TurnState.DONE || next == TurnState.EMPTY)) ? TurnState.MORE
                         : next;
                 if (next.hasEnded()) {
@@ -178,7 +210,7 @@ final class LimitedTurns {
             Inboxes.Page page = delivery.inboxes().nextIn(this.receiver, this.lane);
             Set<ChildKey> passed = LimitedTurns.this.passedOver;
             if (page.messages().isEmpty()) {
-                if (passed.size() >= MAX_PASSED_OVER) {
+                if (passed.size() >= MAX_PASSED_OVER.get()) {
                     passed.clear();
                 }
                 passed.add(this.receiver);
@@ -186,10 +218,7 @@ final class LimitedTurns {
             }
             StoredMessage message = page.messages().getFirst();
             this.group = MessageEncoder.groupKeyOf(message);
-            long deadline = Time.after(MAX_WAIT);
-            if (!this.group.isEmpty() && limit.perGroup().isLimited()
-                    && !acquire(limit, this.group, limit.perGroup(), deadline)
-                    || !acquire(limit, "", limit.total(), deadline)) {
+            if (!acquire(limit, MAX_WAIT)) {
                 return TurnState.LATER;
             }
             change(TurnState.RUNNING);
@@ -203,6 +232,7 @@ final class LimitedTurns {
                 delivery.queue().addToBacklog(this.receiver);
                 return TurnState.LATER;
             }
+            this.queuedAt = Time.nanos();
             MessageAttempts.Attempted result = delivery.attempts().execute(mailbox, message, page.readAt(), this);
             if (result.outcome().verdict() == MessageAttempt.Verdict.INTERRUPTED) {
                 return TurnState.LATER;
@@ -218,14 +248,55 @@ final class LimitedTurns {
                 .hint(new LimitMessage.Hint(type, each.value(), 0, this.receiver)));
         }
 
+        private boolean acquire(Limit limit, Duration timeout) {
+            long deadline = Time.after(timeout);
+            return (this.group.isEmpty() || !limit.perGroup().isLimited()
+                    || acquire(limit, this.group, limit.perGroup(), deadline))
+                    && acquire(limit, "", limit.total(), deadline);
+        }
+
         private boolean acquire(Limit limit, String groupKey, Allowance allowance, long deadline) {
             Permits.Permit permit = LimitedTurns.this.permits.acquire(limit.name(), groupKey, allowance, deadline);
             return permit != null && this.held.add(permit);
         }
 
         @Override
-        public boolean hasPermit() {
-            return true;
+        public void awaitReceiver(CompletableFuture<?> outcome) {
+            Duration grace = Objects.requireNonNullElse(LimitedTurns.this.graces.remove(this.receiver), FIRST_GRACE);
+            if (!outcome.thenApply((_) -> true)
+                .completeOnTimeout(false, grace.toNanos(), TimeUnit.NANOSECONDS)
+                .join()) {
+                suspend();
+            }
+        }
+
+        private synchronized void suspend() {
+            if (!this.arrived) {
+                this.held.forEach(Permits.Permit::close);
+                this.held.clear();
+                change(TurnState.LATER);
+                this.suspended = true;
+            }
+        }
+
+        @Override
+        public boolean arrived() {
+            synchronized (this) {
+                boolean first = !this.arrived;
+                this.arrived = true;
+                if (!first || !this.suspended) {
+                    return true;
+                }
+            }
+            Limit limit = LimitedTurns.this.delivery.limits().of(LimitedTurns.this.delivery.typeOf(this.receiver));
+            if (limit == null || acquire(limit, MAX_RESUME_WAIT)) {
+                return true;
+            }
+            if (LimitedTurns.this.graces.size() >= MAX_PASSED_OVER.normal()) {
+                LimitedTurns.this.graces.clear();
+            }
+            LimitedTurns.this.graces.put(this.receiver, Time.since(this.queuedAt).multipliedBy(2));
+            return false;
         }
 
         @Override

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -47,9 +47,6 @@ final class MessageAttempts {
      */
     private static final Duration UNSUPPORTED_DELAY = Duration.ofSeconds(2);
 
-    /** How long a message keeps a permit while its receiver is stuck in other work. */
-    private static final Duration MAX_STALL = Duration.ofMillis(500);
-
     /**
      * How long after it was read a message without a name begins without another query.
      * Only an operator can withdraw it.
@@ -65,6 +62,9 @@ final class MessageAttempts {
     private final ValueJson json;
 
     private final Inboxes inboxes;
+
+    /** Leaves some of the hub's connections to the writes of states. */
+    private final Semaphore retryWrites = new Semaphore(2, true);
 
     private final RepeatedFailures failures = new RepeatedFailures();
 
@@ -94,6 +94,7 @@ final class MessageAttempts {
      * The delay grows with the wait, so that a large backlog causes few writes.
      */
     boolean awaitType(ChildKey receiver) {
+        this.delivery.stalls().progressed(receiver);
         Outcome outcome = new Outcome(Verdict.UNSUPPORTED,
                 "no member defines the type '" + this.inboxes.typeOf(receiver) + "'");
         List<StoredMessage> page = this.inboxes.read(receiver, Inboxes.SMALL_PAGE);
@@ -131,6 +132,7 @@ final class MessageAttempts {
      * follow.
      */
     boolean settle(StoredMessage message, Outcome outcome) {
+        this.delivery.stalls().progressed(message.receiver());
         int attempts = message.attempts() + 1;
         if (outcome.verdict() == Verdict.DONE) {
             count(Event.DELIVERED).increment();
@@ -170,15 +172,21 @@ final class MessageAttempts {
     }
 
     private boolean retry(StoredMessage message, Duration delay, int attempts, Outcome outcome) {
-        return this.delivery.withConnection(() -> {
+        // After a timeout, the message would be repeated at once, and not be counted.
+        this.retryWrites.acquireUninterruptibly();
+        try {
             long time = now() + delay.toMillis();
             this.inboxes.store().retryAt(message, time, attempts, outcome.cause());
             this.delivery.rescheduled(message, time);
             return false;
-        });
+        }
+        finally {
+            this.retryWrites.release();
+        }
     }
 
     void report(ChildKey receiver, Throwable failure) {
+        this.delivery.stalls().failed(FailureText.withRoot(failure));
         warn("Failed to process the messages of child {}; will retry: {}", "could not process their messages", receiver,
                 FailureText.withRoot(failure));
     }
@@ -224,16 +232,22 @@ final class MessageAttempts {
         /** Called on the receiver's thread, after the commits of earlier calls. */
         private boolean begin() {
             try {
-                if (MessageAttempts.this.inboxes.isPaused(this.message)) {
+                if (!this.turn.arrived() || MessageAttempts.this.inboxes.isPaused(this.message)) {
                     return false;
                 }
                 this.begun = this.message.needsRunningCopy() ? MessageAttempts.this.inboxes.store().start(this.message)
                         : !this.message.isNamed() && now() - this.readAt < MAX_UNCHECKED.toMillis()
                                 || isWanted(this.message);
                 if (this.begun) {
+                    MessageAttempts.this.delivery.stalls().runs(this.message.receiver(), this.attempt.outcome());
                     this.turn.started();
                 }
                 else {
+                    if (this.message.needsRunningCopy()) {
+                        MessageAttempts.this.delivery.stalls()
+                            .failed("a transaction is replacing or canceling a named message to child "
+                                    + this.message.receiver());
+                    }
                     passOnPlace();
                 }
             }
@@ -259,16 +273,7 @@ final class MessageAttempts {
 
         Attempted await() {
             CompletableFuture<Outcome> outcome = this.attempt.outcome();
-            while (this.turn.hasPermit() && !outcome.isDone()) {
-                int started = this.mailbox.startedCalls();
-                outcome.thenApply((_) -> true)
-                    .completeOnTimeout(false, MAX_STALL.toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
-                if (this.mailbox.startedCalls() == started) {
-                    this.mailbox.withdraw(this.attempt);
-                    break;
-                }
-            }
+            this.turn.awaitReceiver(outcome);
             Outcome result = outcome.join();
             QueuedMessage next = this.substitute;
             return (next != null) ? next.await()

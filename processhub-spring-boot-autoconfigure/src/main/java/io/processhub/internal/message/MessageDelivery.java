@@ -24,6 +24,7 @@ import io.processhub.internal.message.MessageAttempts.Attempted;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.Job;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
@@ -42,16 +43,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageDelivery implements MessageOutbox {
 
-    private static final int MEDIUM_PAGE = 8;
+    private static final Size MEDIUM_PAGE = Size.of("MessageDelivery.MEDIUM_PAGE", 8);
 
-    private static final int LARGE_PAGE = 32;
+    private static final Size LARGE_PAGE = Size.of("MessageDelivery.LARGE_PAGE", 32);
 
     private static final int LARGE_MESSAGE = 4096;
 
     /** How long a receiver executes messages before others get their turn. */
     private static final long TURN = Duration.ofMillis(200).toNanos();
 
-    private static final int MAX_REMINDERS = 10_000;
+    private static final Size MAX_REMINDERS = Size.of("MessageDelivery.MAX_REMINDERS", 10_000);
 
     private final StateSettings settings;
 
@@ -68,6 +69,8 @@ public final class MessageDelivery implements MessageOutbox {
     private final LimitedTurns limitedTurns;
 
     private final GroupBacklogs groups;
+
+    private final MessageStalls stalls;
 
     private final BooleanSupplier leaving;
 
@@ -108,7 +111,9 @@ public final class MessageDelivery implements MessageOutbox {
         this.inboxes = new Inboxes(store, clock, receivers.types(),
                 new MessagePauses(store, clock, this.limits::current));
         this.attempts = new MessageAttempts(this, settings.messages(), json, this.inboxes);
-        this.limitedTurns = new LimitedTurns(this, members, receivers);
+        Permits permits = new Permits(members);
+        this.limitedTurns = new LimitedTurns(this, members, receivers, permits);
+        this.stalls = new MessageStalls(receivers, this.inboxes, this.limits, permits);
         this.groups = new GroupBacklogs(this.limits.census(), this.inboxes);
         int limit = settings.messages().maxBacklog();
         this.backlogLimit = new BacklogLimit(limit,
@@ -125,6 +130,10 @@ public final class MessageDelivery implements MessageOutbox {
 
     public MessagePauses pauses() {
         return this.inboxes.pauses();
+    }
+
+    public MessageStalls stalls() {
+        return this.stalls;
     }
 
     public GroupBacklogs groups() {
@@ -203,7 +212,7 @@ public final class MessageDelivery implements MessageOutbox {
         return this.settings.entities().clock().millis();
     }
 
-    <T extends @Nullable Object> T withConnection(Supplier<T> work) {
+    private <T extends @Nullable Object> T withConnection(Supplier<T> work) {
         return this.connections.run(UnitOfWork.limitToTransaction(this.settings.entities().saveTimeout()), work);
     }
 
@@ -283,7 +292,7 @@ public final class MessageDelivery implements MessageOutbox {
     }
 
     private void remind(ChildKey receiver, long time) {
-        if (this.reminders.size() < MAX_REMINDERS) {
+        if (this.reminders.size() < MAX_REMINDERS.get()) {
             this.reminders.merge(receiver, time, Math::min);
         }
     }
@@ -385,9 +394,9 @@ public final class MessageDelivery implements MessageOutbox {
                 return true;
             }
             // Inboxes share a query only if their limits are equal.
-            boolean fast = (TURN - left) / attempted * LARGE_PAGE < TURN;
+            boolean fast = (TURN - left) / attempted * LARGE_PAGE.get() < TURN;
             int limit = page.messages().stream().anyMatch((message) -> message.size() > LARGE_MESSAGE)
-                    ? Inboxes.SMALL_PAGE : fast ? LARGE_PAGE : MEDIUM_PAGE;
+                    ? Inboxes.SMALL_PAGE : fast ? LARGE_PAGE.get() : MEDIUM_PAGE.get();
             page = this.inboxes.next(page.messages().getFirst().receiver(), limit);
         }
     }

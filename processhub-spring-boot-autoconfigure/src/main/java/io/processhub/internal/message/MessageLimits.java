@@ -22,6 +22,7 @@ import io.processhub.internal.protocol.LimitMessage.Hint;
 import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.runtime.Suggestion;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.store.MessageStore;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ public final class MessageLimits {
     private static final Logger log = EscapingLogger.of(MessageLimits.class);
 
     /** Polling finds the messages of any further hints. */
-    private static final int MAX_HINTS = 5000;
+    private static final Size MAX_HINTS = Size.of("MessageLimits.MAX_HINTS", 5000);
 
     private static final int MAX_ANNOUNCED = 1000;
 
@@ -188,7 +189,7 @@ public final class MessageLimits {
     /** Report a limited message to the dispatcher. */
     void hint(Hint hint) {
         synchronized (this.hints) {
-            if (this.hints.size() < MAX_HINTS) {
+            if (this.hints.size() < MAX_HINTS.get()) {
                 this.hints.merge(new Hint(hint.type(), hint.lane(), 0, hint.receiver()), hint,
                         BinaryOperator.minBy(Comparator.comparingLong(Hint::time)));
             }

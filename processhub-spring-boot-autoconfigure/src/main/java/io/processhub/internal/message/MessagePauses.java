@@ -3,12 +3,14 @@ package io.processhub.internal.message;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import io.processhub.MessagePause;
@@ -37,8 +39,9 @@ public final class MessagePauses {
 
     /**
      * Half of the promised second, which leaves time to begin a message after the check.
+     * It counts from the response, because a slow read would otherwise arrive expired.
      */
-    private static final long VALIDITY = Duration.ofMillis(500).toNanos();
+    private static final Duration VALIDITY = Duration.ofMillis(500);
 
     public static final String IGNORED = "Some members run an earlier version of ProcessHub, which ignores pauses. Their children still receive these messages.";
 
@@ -48,24 +51,33 @@ public final class MessagePauses {
 
     private final Supplier<ClusterLimits> limits;
 
-    private final SharedRequests<Boolean, PauseSet> reads = new SharedRequests<>((_) -> load());
+    /** A request is {@code true} if it needs a new read even if the last one is valid. */
+    private final SharedRequests<Boolean, PauseSet> reads = new SharedRequests<>(
+            (requests) -> (requests.contains(true) || isExpired()) ? load() : known());
 
     private final LogThrottle postponements = new LogThrottle(log);
 
-    private final AtomicReference<Snapshot> snapshot = new AtomicReference<>(
-            new Snapshot(PauseSet.NONE, "", Time.nanos() - VALIDITY));
+    /** This member's changes that a read in flight may have missed. */
+    private final Deque<Change> changes = new ArrayDeque<>();
 
-    private record Snapshot(PauseSet pauses, String fingerprint, long readAt) {
+    private volatile Snapshot last = new Snapshot(PauseSet.NONE, "", Time.nanos(), Time.nanos());
+
+    private record Snapshot(PauseSet pauses, String fingerprint, long requestedAt, long validUntil) {
+
+        Snapshot with(Change change) {
+            return new Snapshot(this.pauses.with(change.added(), change.removed()), "", this.requestedAt,
+                    this.validUntil);
+        }
+
+    }
+
+    private record Change(List<PauseSet.Stored> added, List<PauseSet.Stored> removed, long committedAt) {
     }
 
     MessagePauses(Supplier<MessageStore> store, InstantSource clock, Supplier<ClusterLimits> limits) {
         this.store = store;
         this.clock = clock;
         this.limits = limits;
-    }
-
-    private Snapshot last() {
-        return Objects.requireNonNull(this.snapshot.get());
     }
 
     /** Describe the first pauses of the last read, without blocking. */
@@ -83,12 +95,15 @@ public final class MessagePauses {
 
     /** Return the result of the last read, without blocking. */
     PauseSet known() {
-        return last().pauses();
+        return this.last.pauses();
+    }
+
+    private boolean isExpired() {
+        return Time.hasPassed(this.last.validUntil());
     }
 
     PauseSet current() {
-        Snapshot last = last();
-        return (Time.nanos() - last.readAt() < VALIDITY) ? last.pauses() : read();
+        return isExpired() ? this.reads.execute(false, 0) : known();
     }
 
     /** Read the pauses. Concurrent calls share a query. */
@@ -100,13 +115,23 @@ public final class MessagePauses {
         long begin = Time.nanos();
         long now = this.clock.millis();
         PauseStore rows = this.store.get().pauses();
-        Snapshot last = last();
+        Snapshot earlier = this.last;
         String fingerprint = rows.fingerprint(now);
-        PauseSet pauses = fingerprint.equals(last.fingerprint()) ? last.pauses()
+        PauseSet pauses = fingerprint.equals(earlier.fingerprint()) ? earlier.pauses()
                 : new PauseSet(rows.list(now).stream().map(MessagePauses::decode).toList());
-        this.snapshot.accumulateAndGet(new Snapshot(pauses, fingerprint, begin),
-                (known, next) -> (next.readAt() - known.readAt() >= 0) ? next : known);
-        return pauses;
+        return publish(new Snapshot(pauses, fingerprint, begin, Time.after(VALIDITY)));
+    }
+
+    private synchronized PauseSet publish(Snapshot read) {
+        if (read.requestedAt() - this.last.requestedAt() >= 0) {
+            this.changes.removeIf((change) -> change.committedAt() - read.requestedAt() < 0);
+            Snapshot next = read;
+            for (Change change : this.changes) {
+                next = next.with(change);
+            }
+            this.last = next;
+        }
+        return known();
     }
 
     private static PauseSet.Stored decode(PauseStore.Row row) {
@@ -116,6 +141,12 @@ public final class MessagePauses {
 
     boolean holds(Flow flow) {
         return holds(current(), flow.type(), flow.lane().groupKey());
+    }
+
+    /** Return a check by one read, for any number of flows. */
+    Predicate<Flow> check() {
+        PauseSet pauses = current();
+        return (flow) -> holds(pauses, flow.type(), flow.lane().groupKey());
     }
 
     boolean holds(String type, StoredMessage message) {
@@ -185,8 +216,7 @@ public final class MessagePauses {
         PauseSet.Stored pause = new PauseSet.Stored(UUID.randomUUID().toString(),
                 new PauseSet.Content(messages, (limit != null) ? limit.types() : List.of(), by, source),
                 this.clock.millis(), until);
-        change(List.of(new PauseStore.Row(pause.id(), ValueJson.PLAIN.write(pause.content(), PauseSet.Content.class),
-                pause.since(), until)), replaced);
+        change(List.of(pause), replaced);
         return pause.toPause();
     }
 
@@ -199,9 +229,22 @@ public final class MessagePauses {
         return !pauses.isEmpty();
     }
 
-    private void change(List<PauseStore.Row> added, List<PauseSet.Stored> removed) {
-        this.store.get().pauses().change(added, removed.stream().map(PauseSet.Stored::id).sorted().toList());
-        read();
+    /** Reading all pauses after each change would be quadratic. */
+    private void change(List<PauseSet.Stored> added, List<PauseSet.Stored> removed) {
+        this.store.get()
+            .pauses()
+            .change(added.stream().map(MessagePauses::encode).toList(),
+                    removed.stream().map(PauseSet.Stored::id).sorted().toList());
+        synchronized (this) {
+            Change change = new Change(added, removed, Time.nanos());
+            this.changes.add(change);
+            this.last = this.last.with(change);
+        }
+    }
+
+    private static PauseStore.Row encode(PauseSet.Stored pause) {
+        return new PauseStore.Row(pause.id(), ValueJson.PLAIN.write(pause.content(), PauseSet.Content.class),
+                pause.since(), pause.until());
     }
 
 }

@@ -12,12 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.LimitMessage;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.MessageStore.Due;
@@ -25,9 +27,11 @@ import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
+import org.springframework.util.function.SingletonSupplier;
+
 /**
  * Finds this member's receivers of delayed messages, of retries, and of messages whose
- * notification was lost. It also measures the backlog and deletes expired rows.
+ * notification was lost. It also measures the backlog.
  * <p>
  * Within a backlog it keeps two positions. The <em>head</em> reads each message once,
  * when it falls due, so that no backlog hides another type. The <em>sweep</em> cycles
@@ -40,15 +44,9 @@ public final class MessagePoller implements DueWork.Source {
 
     private static final long SNAPSHOT_RETRY = Duration.ofSeconds(10).toNanos();
 
-    private static final int PAGE = 5000;
+    private static final Size PAGE = Size.of("MessagePoller.PAGE", 5000);
 
-    /** Up to this many messages in one poll are no backlog. */
-    private static final int FEW = 100;
-
-    /** The member that is responsible for this ID deletes expired rows. */
-    private static final ChildKey PURGE = ChildKey.of("@purge");
-
-    private static final int MAX_PAGES = 20;
+    private static final Size MAX_PAGES = Size.of("MessagePoller.MAX_PAGES", 20);
 
     private static final int POLLS_PER_CHECK = 5;
 
@@ -68,8 +66,6 @@ public final class MessagePoller implements DueWork.Source {
     private long nextSnapshotCheck = Time.nanos();
 
     private long polls;
-
-    private boolean purging;
 
     private volatile MessageStore.Backlog backlog = MessageStore.Backlog.NONE;
 
@@ -102,12 +98,6 @@ public final class MessagePoller implements DueWork.Source {
         }
         checkSnapshots(database.messages());
         findReceivers(database.messages(), this.delivery.now());
-        if (this.responsible.test(PURGE)) {
-            this.purging |= check;
-            for (int page = 0; this.purging && page < MAX_PAGES; page++) {
-                this.purging = database.purgeExpired();
-            }
-        }
         if (check) {
             this.backlog = database.messages().backlog(this.delivery.now());
             this.unpolled = Duration.ZERO;
@@ -136,18 +126,23 @@ public final class MessagePoller implements DueWork.Source {
             advanceSweep(store, now, turns);
         }
         Census.Pass all = this.head.equals(Due.START) ? new Census.Pass() : null;
-        for (int page = 0; page < MAX_PAGES; page++) {
-            List<Due> due = store.findDue(now, this.head, PAGE);
-            boolean few = page == 0 && due.size() <= FEW;
+        for (int page = 0; page < MAX_PAGES.get(); page++) {
+            List<Due> due = store.findDue(now, this.head, PAGE.get());
+            boolean few = page == 0 && isFew(due);
             // A new dispatcher needs the lanes that the sweep has not reached yet.
             route(due, now, (all != null) ? all::add : (flow, _) -> this.census.addToSweep(flow, Census.Count.NONE))
                 .forEach(few ? this.delivery::deliver : this.delivery.queue()::addToBacklog);
             this.head = (due.isEmpty() || few && this.head.equals(Due.START)) ? this.head : due.getLast();
-            if (due.size() < PAGE) {
+            if (due.size() < PAGE.get()) {
                 break;
             }
         }
         Optional.ofNullable(all).ifPresent(this.census::publish);
+    }
+
+    /** Return whether the first page of a poll shows no backlog. */
+    private static boolean isFew(List<Due> page) {
+        return page.size() <= PAGE.get() / 50;
     }
 
     /**
@@ -160,8 +155,13 @@ public final class MessagePoller implements DueWork.Source {
         if (!pauses.known().isEmpty() || this.backlog.due() > 0) {
             pauses.current();
         }
-        for (Flow flow : this.paused.stream().filter((held) -> !pauses.holds(held)).limit(FEW).toList()) {
-            store.readLane(flow.lane(), -1, PAGE)
+        Predicate<Flow> held = this.paused.isEmpty() ? (_) -> true : pauses.check();
+        long end = Time.after(DueWork.INTERVAL.dividedBy(2));
+        for (Flow flow : this.paused.stream().filter(held.negate()).toList()) {
+            if (Time.hasPassed(end)) {
+                return;
+            }
+            store.readLane(flow.lane(), -1, PAGE.get())
                 .stream()
                 .filter((message) -> Lane.timeOf(message.position()) <= now)
                 .map(MessageStore.InLane::receiver)
@@ -175,20 +175,20 @@ public final class MessagePoller implements DueWork.Source {
     /** Read one page, or enough to move twice as fast as the deliveries. */
     private void advanceSweep(MessageStore store, long now, int turns) {
         long wanted = 2L * turns;
-        for (int page = 0; page < MAX_PAGES; page++) {
-            List<Due> due = store.findDue(now, this.sweep, PAGE);
+        for (int page = 0; page < MAX_PAGES.get(); page++) {
+            List<Due> due = store.findDue(now, this.sweep, PAGE.get());
             List<ChildKey> own = route(due, now, this.census::addToSweep);
             own.forEach(this.delivery.queue()::addToBacklog);
-            this.head = (this.sweep.equals(Due.START) && due.size() <= FEW) ? Due.START : this.head;
-            this.sweep = (due.size() < PAGE) ? Due.START : due.getLast();
+            this.head = (this.sweep.equals(Due.START) && isFew(due)) ? Due.START : this.head;
+            this.sweep = (due.size() < PAGE.get()) ? Due.START : due.getLast();
 
-            if (due.size() < PAGE) {
+            if (due.size() < PAGE.get()) {
                 this.census.endSweep();
             }
             // A page of stuck messages counts too, so that other traffic does not cause a
             // full scan each time.
-            wanted -= Math.max(own.size(), PAGE / 10);
-            if (due.size() < PAGE || wanted <= 0) {
+            wanted -= Math.max(own.size(), Math.ceilDiv(PAGE.get(), 10));
+            if (due.size() < PAGE.get() || wanted <= 0) {
                 return;
             }
         }
@@ -205,6 +205,8 @@ public final class MessagePoller implements DueWork.Source {
         ClusterLimits limits = this.delivery.limits().current();
         Map<String, List<Due>> limited = new HashMap<>();
         Set<ChildKey> others = new LinkedHashSet<>();
+        this.delivery.stalls().found(page, now, this.responsible);
+        Supplier<Predicate<Flow>> held = SingletonSupplier.of(this.delivery.pauses()::check)::obtain;
         for (Due message : page) {
             Flow flow = new Flow(this.delivery.typeOf(message.receiver()), message.lane());
             counter.accept(flow, new Census.Count(1, message.readyAt()));
@@ -215,7 +217,7 @@ public final class MessagePoller implements DueWork.Source {
             if (limit != null) {
                 limited.computeIfAbsent(limit.name(), (_) -> new ArrayList<>()).add(message);
             }
-            else if (!this.delivery.pauses().holds(flow)) {
+            else if (!held.get().test(flow)) {
                 others.add(message.receiver());
             }
             else if (this.paused.size() < FairQueue.MAX_LANES) {

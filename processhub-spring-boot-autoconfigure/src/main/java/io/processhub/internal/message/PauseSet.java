@@ -2,11 +2,13 @@ package io.processhub.internal.message;
 
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.processhub.MessagePause;
 import io.processhub.MessageSelector;
@@ -17,8 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class PauseSet {
 
     static final PauseSet NONE = new PauseSet(List.of());
-
-    private final List<Stored> all;
 
     /** The pauses by the hash of their group, which is empty for those of all groups. */
     private final Map<String, List<Stored>> byGroup;
@@ -57,13 +57,32 @@ public final class PauseSet {
     }
 
     public PauseSet(List<Stored> all) {
-        this.all = List.copyOf(all);
-        this.byGroup = all.stream()
-            .collect(Collectors.groupingBy((pause) -> Lane.groupKey(pause.content().messages().group())));
+        this(all.stream().collect(Collectors.groupingBy(PauseSet::groupOf)));
+    }
+
+    private PauseSet(Map<String, List<Stored>> byGroup) {
+        this.byGroup = byGroup;
+    }
+
+    private static String groupOf(Stored pause) {
+        return Lane.groupKey(pause.content().messages().group());
+    }
+
+    /** Return these pauses after a change, which they may include already. */
+    PauseSet with(List<Stored> added, List<Stored> removed) {
+        Map<String, List<Stored>> next = new HashMap<>(this.byGroup);
+        Stream.concat(removed.stream(), added.stream())
+            .forEach((pause) -> next.computeIfPresent(groupOf(pause), (_, known) -> {
+                List<Stored> others = known.stream().filter((other) -> !other.id().equals(pause.id())).toList();
+                return others.isEmpty() ? null : others;
+            }));
+        added.forEach((pause) -> next.merge(groupOf(pause), List.of(pause),
+                (known, one) -> Stream.concat(known.stream(), one.stream()).toList()));
+        return new PauseSet(next);
     }
 
     boolean isEmpty() {
-        return this.all.isEmpty();
+        return this.byGroup.isEmpty();
     }
 
     /** Return whether the messages of a type and a group's hash are paused at a time. */
@@ -97,7 +116,9 @@ public final class PauseSet {
      * listed.
      */
     public List<MessagePause> list() {
-        return this.all.stream()
+        return this.byGroup.values()
+            .stream()
+            .flatMap(List::stream)
             .collect(Collectors.toMap((pause) -> List.of(pause.content().messages(), pause.content().source()),
                     Function.identity(), BinaryOperator.maxBy(Comparator.comparingLong(Stored::until))))
             .values()

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
@@ -18,6 +19,7 @@ import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +45,7 @@ final class Permits {
      * Up to this many tables are remembered while idle, with the usual duration of their
      * messages.
      */
-    private static final int MAX_IDLE = 100;
+    private static final Size MAX_IDLE = Size.of("Permits.MAX_IDLE", 100);
 
     private final Members members;
 
@@ -61,28 +63,47 @@ final class Permits {
     }
 
     /**
-     * Wait for a permit, and return {@code null} if none is free before a deadline.
+     * Wait for a permit, and return {@code null} if the table shows none after a
+     * deadline. A slow exchange is awaited, because the next one would be just as slow.
      * @param group the hash of a group, or an empty text for the whole limit
      */
     @Nullable Permit acquire(String limit, String group, Allowance allowance, long deadline) {
         CompletableFuture<@Nullable Permit> request = new CompletableFuture<>();
-        Table table;
         synchronized (this) {
-            table = this.tables.computeIfAbsent(group.isEmpty() ? "limit/" + limit : "group/" + group + "/" + limit,
-                    (key) -> new Table(key, limit, allowance));
+            if (this.closed) {
+                return null;
+            }
+            Table table = this.tables.computeIfAbsent(keyOf(limit, group), (key) -> new Table(key, limit, allowance));
             table.share.setAllowance(allowance);
-            table.waiting.add(request);
+            table.waiting.add(new Request(request, deadline, table.exchanges));
             table.changed();
         }
-        Permit permit = request.completeOnTimeout(null, deadline - Time.nanos(), TimeUnit.NANOSECONDS).join();
-        synchronized (this) {
-            table.waiting.removeIf(CompletableFuture::isDone);
-        }
-        return permit;
+        return request.join();
     }
 
-    void close() {
+    private static String keyOf(String limit, String group) {
+        return group.isEmpty() ? "limit/" + limit : "group/" + group + "/" + limit;
+    }
+
+    /** Return whether any member has a running or recent message under a limit. */
+    boolean isInUse(String limit, String group) {
+        return LimitShare.decode(this.texts.get(keyOf(limit, group)))
+            .values()
+            .stream()
+            .anyMatch((usage) -> usage.running() > 0 || usage.recent() > 0);
+    }
+
+    synchronized void close() {
         this.closed = true;
+        this.tables.values().forEach((table) -> table.reject((_) -> true));
+    }
+
+    /**
+     * A thread that waits for a permit.
+     *
+     * @param exchanges how many exchanges had begun before this request
+     */
+    private record Request(CompletableFuture<@Nullable Permit> result, long deadline, long exchanges) {
     }
 
     /** The right to attempt one message. */
@@ -123,11 +144,13 @@ final class Permits {
 
         private final LimitShare share;
 
-        private final Deque<CompletableFuture<@Nullable Permit>> waiting = new ArrayDeque<>();
+        private final Deque<Request> waiting = new ArrayDeque<>();
 
         private final Semaphore changes = new Semaphore(0);
 
         private boolean exchanging;
+
+        private long exchanges;
 
         Table(String key, String limit, Allowance allowance) {
             this.key = key;
@@ -167,6 +190,9 @@ final class Permits {
                             "Failed to update the message limit '{}' in the cluster; its messages wait: {}", this.limit,
                             FailureText.withRoot(ex));
                 }
+                synchronized (Permits.this) {
+                    reject((request) -> Time.hasPassed(request.deadline()));
+                }
                 return CHECK_INTERVAL;
             }
         }
@@ -181,6 +207,7 @@ final class Permits {
             Set<String> present = Permits.this.members.present();
             LimitShare.Proposal proposal;
             synchronized (Permits.this) {
+                this.exchanges++;
                 proposal = this.share.propose(LimitShare.decode(stored), this.waiting.size(), present, Time.nanos());
             }
             String next = LimitShare.encode(proposal.table());
@@ -193,14 +220,19 @@ final class Permits {
             }
         }
 
+        private void reject(Predicate<Request> condition) {
+            this.waiting.removeIf((request) -> condition.test(request) && request.result().complete(null));
+        }
+
         private long grant(LimitShare.Proposal proposal) {
             for (int i = 0; i < proposal.permits(); i++) {
                 Permit permit = new Permit(this);
-                CompletableFuture<@Nullable Permit> request = this.waiting.poll();
-                if (request == null || !request.complete(permit)) {
+                Request request = this.waiting.poll();
+                if (request == null || !request.result().complete(permit)) {
                     permit.close();
                 }
             }
+            reject((request) -> request.exchanges() < this.exchanges && Time.hasPassed(request.deadline()));
             if (!this.waiting.isEmpty()) {
                 return ThreadLocalRandom.current().nextLong(POLL_INTERVAL, 2 * POLL_INTERVAL);
             }
@@ -208,7 +240,7 @@ final class Permits {
                 return Math.clamp(this.share.untilNextReturn(Time.nanos()), POLL_INTERVAL / 2, CHECK_INTERVAL);
             }
             this.exchanging = false;
-            if (Permits.this.tables.size() > MAX_IDLE) {
+            if (Permits.this.tables.size() > MAX_IDLE.get()) {
                 Permits.this.tables.remove(this.key);
             }
             return -1;

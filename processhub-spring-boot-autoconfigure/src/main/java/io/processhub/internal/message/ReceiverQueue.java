@@ -11,6 +11,7 @@ import java.util.function.BiPredicate;
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.WorkKind;
+import io.processhub.internal.size.Size;
 
 /**
  * Gives the receivers that may have due messages their turns as background work, one turn
@@ -32,9 +33,9 @@ final class ReceiverQueue {
      */
     private static final WorkKind REMOTE = WorkKind.of("notify", 16, 256).withNewestFirst();
 
-    private static final int MAX_FRESH_PER_TYPE = 2000;
+    private static final Size MAX_FRESH_PER_TYPE = Size.of("ReceiverQueue.MAX_FRESH_PER_TYPE", 2000);
 
-    private static final int MAX_BACKLOG_PER_TYPE = 20_000;
+    private static final Size MAX_BACKLOG_PER_TYPE = Size.of("ReceiverQueue.MAX_BACKLOG_PER_TYPE", 20_000);
 
     private final Map<Lane, SequencedMap<ChildKey, BackgroundWork.Task>> waiting = new HashMap<>();
 
@@ -69,7 +70,7 @@ final class ReceiverQueue {
             if (this.running.replace(receiver, true) == null) {
                 Optional.ofNullable(tasks(lane).remove(receiver)).ifPresent(BackgroundWork.Task::release);
                 add(lane, receiver);
-                if (tasks(lane).size() > MAX_FRESH_PER_TYPE) {
+                if (tasks(lane).size() > MAX_FRESH_PER_TYPE.get()) {
                     tasks(lane).pollFirstEntry().getValue().release();
                 }
             }
@@ -82,7 +83,7 @@ final class ReceiverQueue {
      */
     synchronized void addToBacklog(ChildKey receiver) {
         Lane lane = new Lane(BACKLOG, this.receivers.types().apply(receiver));
-        if (!this.running.containsKey(receiver) && tasks(lane).size() < MAX_BACKLOG_PER_TYPE) {
+        if (!this.running.containsKey(receiver) && tasks(lane).size() < MAX_BACKLOG_PER_TYPE.get()) {
             add(lane, receiver);
         }
     }

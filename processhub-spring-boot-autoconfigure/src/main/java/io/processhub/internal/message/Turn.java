@@ -1,6 +1,7 @@
 package io.processhub.internal.message;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.processhub.internal.store.StoredMessage;
 
@@ -11,9 +12,19 @@ interface Turn {
     /** Read the messages that could take the place of one that has been withdrawn. */
     List<StoredMessage> substitutes();
 
-    /** Return whether this turn has a permit of the receiver's limit. */
-    default boolean hasPermit() {
-        return false;
+    /**
+     * Wait while a message is behind other work in its receiver's mailbox.
+     * @param outcome completes when the attempt has ended
+     */
+    default void awaitReceiver(CompletableFuture<?> outcome) {
+    }
+
+    /**
+     * Called on the receiver's thread when it is the message's turn in the mailbox.
+     * @return whether the message may begin
+     */
+    default boolean arrived() {
+        return true;
     }
 
     /** Record that a message's method begins. */

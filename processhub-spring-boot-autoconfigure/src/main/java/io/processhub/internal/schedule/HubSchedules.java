@@ -2,6 +2,7 @@ package io.processhub.internal.schedule;
 
 import java.lang.reflect.Method;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -17,12 +18,15 @@ import io.processhub.HubScheduled;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ScheduleKeys;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.SpringChildTypes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -39,7 +43,7 @@ import org.springframework.util.ClassUtils;
  * each schedule with its hub. This happens when all singletons exist, because only then
  * are the classes behind their declared types known.
  */
-public final class HubSchedules implements SmartInitializingSingleton, ScheduledTaskHolder {
+public final class HubSchedules implements SmartInitializingSingleton, DisposableBean, ScheduledTaskHolder {
 
     /** Has the name of the annotation, because the manual mentions this logger. */
     private static final Logger log = EscapingLogger.of(HubScheduled.class);
@@ -51,6 +55,11 @@ public final class HubSchedules implements SmartInitializingSingleton, Scheduled
     private final ObjectProvider<Clock> clock;
 
     private volatile @Nullable Map<String, Entry> entries;
+
+    private final Job progress = Job
+        .every(Duration.ofSeconds(5), "check the progress of schedules",
+                () -> stats().forEach(ScheduleStats::checkProgress))
+        .blocking();
 
     HubSchedules(ConfigurableApplicationContext context, ObjectProvider<HubParts> hubs, ObjectProvider<Clock> clock) {
         this.beans = context.getBeanFactory();
@@ -65,7 +74,14 @@ public final class HubSchedules implements SmartInitializingSingleton, Scheduled
 
     @Override
     public void afterSingletonsInstantiated() {
-        entries();
+        if (!entries().isEmpty()) {
+            this.progress.start(Scheduler.WATCHDOG);
+        }
+    }
+
+    @Override
+    public void destroy() {
+        this.progress.cancel();
     }
 
     /** Return the schedules by the IDs of their children. */

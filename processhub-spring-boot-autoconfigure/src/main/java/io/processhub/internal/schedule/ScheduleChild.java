@@ -10,12 +10,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.Handover;
+import io.processhub.HubScheduled;
 import io.processhub.MessageReceiver;
 import io.processhub.Role;
 import io.processhub.ScheduledRun;
 import io.processhub.internal.chain.Execution;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
 import io.processhub.internal.schedule.ScheduleState.Run;
 import io.processhub.internal.time.Time;
@@ -61,6 +63,8 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
 
     private volatile @Nullable ScheduleState state;
 
+    private final LogThrottle skips = new LogThrottle(log);
+
     private Instant savedAt = Instant.MIN;
 
     ScheduleChild(ChildContext<Void> child, HubSchedules schedules, BeanFactory beans) {
@@ -88,6 +92,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         correctUnconfirmedRun(child);
         Timetable timetable = this.schedule.timetable();
         Instant now = this.clock.instant();
+        Instant noticed = now;
         String member = child.member().value();
         ScheduleState current = ScheduleState.of(this.state, timetable, now);
         this.stats.update(current);
@@ -98,6 +103,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
             // instead, only this member would know that the run never began.
             save(child, current);
             now = this.clock.instant();
+            reportSkip(current.nextRun(), noticed);
         }
         Instant triggered = null;
         if (unfinished != null) {
@@ -127,6 +133,9 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
             .skips(this.schedule.annotation().missed(), run.scheduledTime(), this.clock.instant())) {
             // A stop began during the write, or the write took long. Leave the run to the
             // successor or to the next step.
+            if (run != null && child.isActive()) {
+                reportSkip(run.scheduledTime(), now);
+            }
             save(child, before);
         }
         else if (run != null) {
@@ -137,6 +146,16 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         }
         this.unconfirmed.set(null);
         return Duration.ZERO;
+    }
+
+    /** Warn if only the hub's own writes have made a run too late. */
+    private void reportSkip(Instant time, Instant noticed) {
+        HubScheduled.Missed missed = this.schedule.annotation().missed();
+        if (!ScheduleState.skips(missed, time, noticed) && ScheduleState.skips(missed, time, this.clock.instant())) {
+            this.skips.warn("",
+                    "The run of schedule {} for {} is skipped, because storing its start took too long and the schedule has missed = SKIP. Check the speed of the store.",
+                    this.schedule.name(), time);
+        }
     }
 
     private void correctUnconfirmedRun(ChildContext<Void> child) {
@@ -193,6 +212,7 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
             // A stop is also visible through isActive(), and an interrupt that the method
             // left behind must not end the child.
             Thread.interrupted();
+            this.stats.ended();
         }
         Outcome outcome = (error == null) ? Outcome.SUCCEEDED : Outcome.FAILED;
         this.stats.record(outcome, Time.nanos() - begin);

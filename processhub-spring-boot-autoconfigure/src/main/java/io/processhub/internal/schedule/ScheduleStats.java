@@ -18,6 +18,7 @@ import io.processhub.internal.chain.Kind;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.protocol.ScheduleKeys;
+import io.processhub.internal.runtime.Stall;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
 import io.processhub.internal.schedule.ScheduleState.Run;
 import org.jspecify.annotations.Nullable;
@@ -50,11 +51,19 @@ public final class ScheduleStats {
 
     private final AtomicLong longestNanos = new AtomicLong();
 
+    private final Stall stall;
+
+    /** Whether the method is running, or has run since the last check of the progress. */
+    private volatile boolean progressed;
+
+    private volatile boolean running;
+
     ScheduleStats(String hubId, String name, LocalHub hub, InstantSource clock) {
         this.hubId = hubId;
         this.name = name;
         this.hub = hub;
         this.clock = clock;
+        this.stall = new Stall("The runs of schedule " + name);
     }
 
     public String hubId() {
@@ -81,6 +90,7 @@ public final class ScheduleStats {
      * only once.
      */
     Execution begin(Run run) {
+        this.running = true;
         Duration expected = Duration.ofNanos(2 * this.longestNanos.get());
         return new Execution(Kind.HUB_SCHEDULED, codeOwner(), "its run for " + run.scheduledTime()) {
 
@@ -90,6 +100,32 @@ public final class ScheduleStats {
             }
 
         }.begin();
+    }
+
+    /** Record that the chain of a run has been left. */
+    void ended() {
+        this.progressed = true;
+        this.running = false;
+    }
+
+    /** Report a schedule that is due and does not run. Called every few seconds. */
+    void checkProgress() {
+        boolean waiting = !this.progressed && !this.running && this.hub.isAlive() && this.hub.quorum().held()
+                && overdue().isPositive();
+        this.progressed = false;
+        if (!waiting) {
+            this.stall.end();
+        }
+        else if (this.hub.registry()
+            .find(key())
+            .flatMap(ChildRecord::active)
+            .filter((claim) -> claim.state() == Claim.State.RUNNING)
+            .isEmpty()) {
+            this.stall.continues("child " + key() + " is not running");
+        }
+        else {
+            this.stall.continues(this.hub.vitals().writes().problem());
+        }
     }
 
     CodeOwner codeOwner() {
@@ -116,6 +152,7 @@ public final class ScheduleStats {
         if (overdue.compareTo(TOLERATED_DELAY) > 0) {
             problems.add("The next run is " + overdue.toSeconds() + " s overdue.");
         }
+        Optional.ofNullable(this.stall.problem()).ifPresent(problems::add);
         Run last = this.lastRun;
         if (last != null && last.outcome() != Outcome.SUCCEEDED) {
             problems.add("The run for " + last.scheduledTime() + ((last.outcome() == Outcome.FAILED)

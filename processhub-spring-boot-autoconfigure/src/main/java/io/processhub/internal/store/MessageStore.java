@@ -58,16 +58,22 @@ public interface MessageStore {
     List<StoredMessage> next(ChildKey receiver, long now, int limit);
 
     /**
-     * Like {@link #next}, but for one sender. This and the next two methods may scan the
-     * receiver's whole inbox.
+     * Like {@link #next}, but for one sender. This and the next three methods may scan
+     * the receiver's whole inbox.
      */
     List<StoredMessage> nextFrom(ChildKey receiver, String sender, long now, int limit);
 
     /**
-     * Return the sender of a receiver's first due message in a lane, leaving out some
-     * senders and those that await a retry.
+     * Return the sender of a receiver's first due message in a lane, leaving out those
+     * that await a retry.
      */
-    @Nullable String firstSender(ChildKey receiver, Lane lane, List<String> except, long now);
+    @Nullable String firstSender(ChildKey receiver, Lane lane, long now);
+
+    /**
+     * Return where each sender's due messages begin in each lane, oldest first, leaving
+     * out the senders that await a retry.
+     */
+    List<Head> headsOf(ChildKey receiver, long now);
 
     /** Return the lanes of a receiver's due messages, oldest first. */
     List<Lane> lanesOf(ChildKey receiver, long now);
@@ -140,6 +146,15 @@ public interface MessageStore {
         /** Precedes all messages. */
         public static final Due START = new Due(ChildKey.of("start"), Long.MIN_VALUE, 0, 0, Lane.NONE);
 
+    }
+
+    /**
+     * The first message of a sender in a lane, among those with or without a delay.
+     *
+     * @param order the message's time if it has a delay, and otherwise its sequence
+     * number
+     */
+    record Head(String sender, Lane lane, boolean delayed, long order) {
     }
 
     /** A pending message and its position in its lane. */

@@ -500,7 +500,7 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
-    public @Nullable String firstSender(ChildKey receiver, Lane lane, List<String> except, long now) {
+    public @Nullable String firstSender(ChildKey receiver, Lane lane, long now) {
         // With a plain condition on the lane, the database might scan the lane's index.
         Sql sql = new Sql(
                 "select sender from " + this.table + " where inbox = ? and due_at <= ? and coalesce(poll_queue, '') ",
@@ -509,7 +509,7 @@ final class JdbcMessageStore implements MessageStore {
                     : new Sql("= ?", lane.value()))
             .add(" and sender not in (select sender from " + this.table + " where retry_inbox = ? and retry_at > ?)",
                     inbox(receiver), now);
-        except.forEach((sender) -> sql.add(" and sender <> ?", sender));
+
         return this.executor
             .execute((session) -> query(session,
                     new Sql("").add(sql).add(" order by inbox, due_at, seq" + session.dialect().limit(1)),
@@ -517,6 +517,23 @@ final class JdbcMessageStore implements MessageStore {
             .stream()
             .findFirst()
             .orElse(null);
+    }
+
+    @Override
+    public List<Head> headsOf(ChildKey receiver, long now) {
+        return query(
+                new Sql("select sender, coalesce(poll_queue, '') as lane, least(due_at, 1) as late, min(due_at),"
+                        + " min(seq) from " + this.table
+                        + " where inbox = ? and due_at <= ? and sender not in (select sender from " + this.table
+                        + " where retry_inbox = ? and retry_at > ?) group by sender, lane, late", inbox(receiver), now,
+                        inbox(receiver), now),
+                (row) -> Map.entry(row.getLong(5),
+                        new Head(row.getString(1), Lane.parse(row.getString(2)), row.getLong(3) != 0,
+                                row.getLong((row.getLong(3) != 0) ? 4 : 5))))
+            .stream()
+            .sorted(Map.Entry.comparingByKey())
+            .map(Map.Entry::getValue)
+            .toList();
     }
 
     @Override

@@ -1,12 +1,17 @@
 package io.processhub.internal.store.jdbc;
 
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 import javax.sql.DataSource;
 
@@ -17,10 +22,12 @@ import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.session.HubConnectionPool;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
+import io.processhub.internal.time.Time;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.MariaDbServer;
 import io.processhub.support.MySqlServer;
 import io.processhub.support.PostgresServer;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +91,63 @@ class PrimaryServerTest {
     }
 
     @Test
+    void aBusyConnectionSpendsNoRoundTripOnTheCheck() throws IOException {
+        try (TestDatabase server = TestDatabase.postgres(); FreezingRelay relay = new FreezingRelay(server.url())) {
+            AtomicInteger opened = new AtomicInteger();
+            DataSource driver = new DriverManagerDataSource() {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    return DriverManager.getConnection((opened.getAndIncrement() == 0) ? relay.url() : server.url());
+                }
+            };
+            try (Readers readers = readers(driver, TIMEOUT)) {
+                SqlExecutor executor = new SqlExecutor(readers.pool(), TIMEOUT);
+                Runnable query = () -> executor.execute((session) -> session.exists(new Sql("select pg_sleep(0.6)")));
+                query.run();
+                query.run();
+                await().until(() -> {
+                    int before = relay.trips();
+                    IntStream.range(0, 2).forEach((_) -> query.run());
+                    return relay.trips() - before == 2;
+                });
+            }
+        }
+    }
+
+    @Test
+    void loginsAndOperationsMayTakeLongerThanTheTimeoutOfOneResponse() throws IOException {
+        Duration timeout = Duration.ofMillis(500);
+        try (TestDatabase server = TestDatabase.postgres();
+                DatabaseEndpoint name = new DatabaseEndpoint(server.url())) {
+            createRecord(server.database(), 1);
+            name.delayResponses(Duration.ofMillis(300));
+            try (Readers readers = readers(new DriverManagerDataSource(name.url()), timeout)) {
+                SqlExecutor executor = new SqlExecutor(readers.pool(), timeout);
+                await().ignoreExceptions().until(() -> readers.readByArbiter() == 1);
+                await().ignoreExceptions()
+                    .until(() -> executor.execute((session) -> session.exists(new Sql("select 1"))
+                            && session.exists(new Sql("select 2")) && session.exists(new Sql("select 3"))));
+            }
+        }
+    }
+
+    /** Only the responses to a new connection show that the old ones are dead. */
+    @Test
+    void silentConnectionsAreReplacedLongBeforeTheTimeout() throws IOException {
+        try (TestDatabase server = TestDatabase.postgres();
+                DatabaseEndpoint name = new DatabaseEndpoint(server.url())) {
+            createRecord(server.database(), 1);
+            try (Readers readers = readers(new DriverManagerDataSource(name.url()), Duration.ofHours(1))) {
+                readers.awaitRecord(1);
+                name.vanish();
+                name.switchTo(server.url());
+                Time.advance(Duration.ofSeconds(1));
+                readers.awaitRecord(1);
+            }
+        }
+    }
+
+    @Test
     void aPostgresStandbyIsRejectedUntilItIsPromoted() {
         try (PostgresServer server = PostgresServer.startOrSkip()) {
             createRecord(server.database(), 1);
@@ -137,9 +201,13 @@ class PrimaryServerTest {
     }
 
     private Readers readers(DataSource database) {
-        return new Readers(new JdbcArbiter(database, this.primary, TABLES, "hub", TIMEOUT, true),
+        return readers(database, TIMEOUT);
+    }
+
+    private Readers readers(DataSource database, Duration timeout) {
+        return new Readers(new JdbcArbiter(database, this.primary, TABLES, "hub", timeout, true),
                 new HubConnectionPool(database, this.primary, () -> database,
-                        new HubConnectionPool.Settings(2, TIMEOUT, Duration.ofHours(1))));
+                        new HubConnectionPool.Settings(2, timeout, Duration.ofHours(1))));
     }
 
     private record Readers(JdbcArbiter arbiter, HubConnectionPool pool) implements AutoCloseable {

@@ -1,0 +1,194 @@
+package io.processhub.internal.store.jdbc;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+import io.processhub.AlarmListener;
+import io.processhub.ChildContext;
+import io.processhub.HubEntity;
+import io.processhub.HubMessage;
+import io.processhub.HubScheduled;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.State;
+import io.processhub.support.Counters;
+import io.processhub.support.DatabaseEndpoint;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import org.springframework.context.annotation.Import;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Every response of the database is late, and all work continues at a lower speed. */
+@Tag("extended")
+class SlowDatabaseClusterTest {
+
+    private static final int CALLERS = 3;
+
+    private static final Queue<String> activations = new ConcurrentLinkedQueue<>();
+
+    private static final Set<String> notified = ConcurrentHashMap.newKeySet();
+
+    private static final AtomicInteger runs = new AtomicInteger();
+
+    private final TestDatabase database = TestDatabase.postgres();
+
+    private final DatabaseEndpoint endpoint = new DatabaseEndpoint(this.database.url());
+
+    private final TestApplications cluster = TestApplications.withPreset(this.endpoint.url(),
+            "processhub.durability.initialize-schema=always", "processhub.lease-duration=1s");
+
+    SlowDatabaseClusterTest() throws IOException {
+        activations.clear();
+        notified.clear();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        this.endpoint.delayResponses(Duration.ZERO);
+        this.cluster.close();
+        this.endpoint.close();
+        this.database.close();
+    }
+
+    @Test
+    void allWorkContinuesOnTheSameConnections() {
+        allWorkContinues(1200, 1);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({ "50,1", "300,1", "600,1", "2000,1", "50,3", "300,3", "600,3", "1200,3", "2000,3" })
+    void allWorkContinues(long millis, int members) {
+        List<ProcessHubTemplate> hubs = this.cluster.startAll(members, Application.class);
+        call(hubs, 1);
+        List<Long> before = sessions();
+        int opened = this.endpoint.connections();
+        Instant begin = Instant.now();
+        this.endpoint.delayResponses(Duration.ofMillis(millis));
+
+        int scheduled = runs.get();
+        hubs.getFirst().entity(TaskApi.class, "alarm").remind();
+        hubs.getLast().send(message("delayed").after(Duration.ofSeconds(1)));
+        call(hubs, 3);
+        await().until(() -> notified.containsAll(Set.of("alarm", "delayed")) && runs.get() > scheduled + 1);
+
+        assertThat(activations).as("activations").doesNotHaveDuplicates();
+        // Each member checks the database's name on a new connection every 10 s.
+        assertThat(before).filteredOn((session) -> !sessions().contains(session))
+            .as("closed sessions")
+            .hasSizeLessThanOrEqualTo(members);
+        assertThat(this.endpoint.connections() - opened).as("new sessions")
+            .isLessThanOrEqualTo(members * (5 + (int) Duration.between(begin, Instant.now()).toSeconds() / 10));
+    }
+
+    @Test
+    void manyDelayedMessagesAreDelivered() {
+        ProcessHubTemplate hub = this.cluster.startAll(1, Application.class).getFirst();
+        Instant due = Instant.now().plus(Duration.ofHours(1));
+        IntStream.range(0, 200).forEach((i) -> hub.send(message("r" + i).at(due)));
+        this.endpoint.delayResponses(Duration.ofMillis(550));
+
+        this.database.jdbc().update("update PROCESSHUB_MESSAGE set due_at = sent_at, ready_at = sent_at");
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> !notified.isEmpty());
+        await().until(() -> notified.size() == 200);
+    }
+
+    private static HubMessage message(String receiver) {
+        return HubMessage.toEntity(TaskApi.class, receiver, TaskApi::notice);
+    }
+
+    private static void call(List<ProcessHubTemplate> hubs, int times) {
+        IntStream.range(0, CALLERS)
+            .mapToObj((i) -> CompletableFuture.runAsync(
+                    () -> IntStream.range(0, times)
+                        .forEach((_) -> hubs.get(i % hubs.size()).entity(TaskApi.class, "called" + i).increment()),
+                    Thread::startVirtualThread))
+            .toList()
+            .forEach(CompletableFuture::join);
+    }
+
+    private List<Long> sessions() {
+        return this.database.jdbc()
+            .queryForList("select pid from pg_stat_activity where datname = current_database()"
+                    + " and pid <> pg_backend_pid() and query not like '%pg_stat_activity where datname%'"
+                    + " and backend_type = 'client backend'", Long.class);
+    }
+
+    interface TaskApi {
+
+        void increment();
+
+        void remind();
+
+        void notice();
+
+    }
+
+    @HubEntity(value = "task", idleTimeout = "10m")
+    static class Task implements TaskApi, AlarmListener {
+
+        private final State<Integer> count;
+
+        private final ChildContext<Void> child;
+
+        Task(State<Integer> count, ChildContext<Void> child) {
+            this.count = count;
+            this.child = child;
+            activations.add(child.entityId());
+        }
+
+        @Override
+        public void increment() {
+            this.count.set(this.count.orElse(0) + 1);
+        }
+
+        @Override
+        public void remind() {
+            this.child.setAlarm(Instant.now().plusSeconds(1));
+        }
+
+        @Override
+        public void onAlarm() {
+            notice();
+        }
+
+        @Override
+        public void notice() {
+            increment();
+            notified.add(this.child.entityId());
+        }
+
+    }
+
+    static class Report {
+
+        @HubScheduled(name = "report", fixedDelay = "1s")
+        void run() {
+            runs.incrementAndGet();
+        }
+
+    }
+
+    @Import({ Task.class, Report.class })
+    static class Application extends Counters.Worker {
+
+    }
+
+}
