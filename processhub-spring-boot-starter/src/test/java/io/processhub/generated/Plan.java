@@ -64,9 +64,9 @@ record Plan(long seed, List<Enum<?>> choices) {
         long latency = magnitudes.latency().toMillis();
         // The features take turns on an entity, so a slow run has time for only a few.
         boolean narrow = magnitudes.isSlow();
+        int features = (latency > 1200) ? 1 : (latency > 600) ? 2 : 3;
         Set<Enum<?>> choices = new LinkedHashSet<>();
-        choices
-            .addAll(atMost(!narrow ? ALL : (latency > 600) ? 2 : 3, subset(Feature.values(), 0.35, 1, random), random));
+        choices.addAll(atMost(narrow ? features : ALL, subset(Feature.values(), 0.35, 1, random), random));
         choices.addAll(atMost(narrow ? 1 : ALL, subset(Behavior.values(), 0.45, 1, random), random));
         choices.addAll(atMost(narrow ? 1 : ALL, subset(Access.values(), 0.5, 1, random), random));
         choices.addAll(subset(Setting.values(), 0.65, 0, random));
