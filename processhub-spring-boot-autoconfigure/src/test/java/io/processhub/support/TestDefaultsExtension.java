@@ -6,19 +6,26 @@ import java.util.NoSuchElementException;
 
 import io.processhub.internal.json.ValueJson;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+
+import org.springframework.boot.convert.DurationStyle;
 
 /**
  * An auto-detected JUnit extension that makes tests independent of a busy machine and of
  * the tests that ran before.
  */
-public final class TestDefaultsExtension
-        implements TestInstancePreConstructCallback, BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+public final class TestDefaultsExtension implements TestInstancePreConstructCallback, BeforeAllCallback,
+        AfterEachCallback, AfterAllCallback, InvocationInterceptor {
 
     public TestDefaultsExtension() {
         Awaitility.setDefaultTimeout(TestApplications.LONG);
@@ -53,6 +60,16 @@ public final class TestDefaultsExtension
     @Override
     public void afterAll(ExtensionContext context) throws IOException {
         FixedPlacement.release();
+    }
+
+    /** JUnit applies its default timeout to all tests except the dynamic ones. */
+    @Override
+    public void interceptDynamicTest(Invocation<@Nullable Void> test, DynamicTestInvocationContext invocation,
+            ExtensionContext context) throws Throwable {
+        String timeout = context.getConfigurationParameter(Timeout.DEFAULT_TIMEOUT_PROPERTY_NAME).orElseThrow();
+        Assertions.assertTimeoutPreemptively(DurationStyle.SIMPLE.parse(timeout.replace(" ", "")), () -> {
+            test.proceed();
+        });
     }
 
     record WarmUp(String text, long number) {
