@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Timer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
@@ -47,6 +48,9 @@ enum Concern {
             "ClusterRecovery", "ClusterWatch", "TableHeartbeat",
             // The application's listeners can block, and busy children must not delay it.
             "ClusterReadiness", "HubReadiness"),
+
+    /** It has no owner, because it does not follow {@code Time}. */
+    DELAYED_EXECUTOR((target) -> is(target, "delayedExecutor", CompletableFuture.class)),
 
     THREAD_LOCAL((target) -> is(target, "<init>|withInitial|newInstance", ThreadLocal.class, ScopedValue.class),
             "ThreadContext",

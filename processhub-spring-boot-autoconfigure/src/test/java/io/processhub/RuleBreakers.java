@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.Timer;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -176,7 +178,7 @@ final class RuleBreakers {
 
         List<Object> all() throws SQLException {
             return List.of(System.nanoTime(), new Timer(), new ThreadLocal<>(), DriverManager.getConnection(""),
-                    new SQLException().getErrorCode());
+                    new SQLException().getErrorCode(), CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
         }
 
     }

@@ -3,8 +3,6 @@ package io.processhub.internal.call;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.processhub.ChildCallException;
@@ -12,6 +10,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.HubNotRunningException;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.mailbox.IdempotencyKey;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Backoff;
 import io.processhub.internal.time.Time;
@@ -27,7 +26,7 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
 
     private static final Backoff PAUSES = Backoff.doubling(Duration.ofMillis(20), Duration.ofMillis(500));
 
-    private static final Executor THREADS = Threads.virtual("processhub-retry")::start;
+    private static final Threads THREADS = Threads.virtual("processhub-retry");
 
     CompletableFuture<@Nullable Object> start(IdempotencyKey key) {
         return attempt(key, 1, null);
@@ -47,10 +46,10 @@ record CallRetries(long deadline, Function<IdempotencyKey, CompletableFuture<@Nu
             ChildCallException failure = (mayHaveRun && last.reason() == Reason.CHILD_STOPPED) ? new ChildCallException(
                     last.key(), last.reason(), String.valueOf(last.getMessage()), null, false, true) : last;
             boolean unknown = failure.reason() == Reason.MEMBER_GONE || failure.reason() == Reason.CHILD_STOPPED;
-            long pause = PAUSES.delay(number).toNanos();
-            if (unknown && this.deadline - Time.nanos() > pause) {
+            Duration pause = PAUSES.delay(number);
+            if (unknown && this.deadline - Time.nanos() > pause.toNanos()) {
                 return CompletableFuture.runAsync(() -> {
-                }, CompletableFuture.delayedExecutor(pause, TimeUnit.NANOSECONDS, THREADS))
+                }, Scheduler.SHARED.delaying(pause, THREADS))
                     .thenCompose((_) -> attempt(key.retried(), number + 1, failure));
             }
             return CompletableFuture

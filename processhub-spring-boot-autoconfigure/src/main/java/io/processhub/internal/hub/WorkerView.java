@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -30,6 +29,7 @@ import io.processhub.internal.protocol.OwnerStrategies;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Job;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +42,8 @@ final class WorkerView implements HubView {
 
     static final String NO_WORKER = "no worker is available, and this member only calls (processhub.cluster.call-only)";
 
-    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS,
-            Threads.virtual("processhub-retry")::start);
+    private static final Executor AFTER_PAUSE = Scheduler.SHARED.delaying(Duration.ofMillis(20),
+            Threads.virtual("processhub-retry"));
 
     private final Cluster cluster;
 

@@ -5,11 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildCallException;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Backoff;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +58,9 @@ final class DeferredTasks {
             return;
         }
         long millis = DELAYS.delay(++this.deferrals).toMillis();
-        CompletableFuture
-            .delayedExecutor(ThreadLocalRandom.current().nextLong(millis / 2, millis), TimeUnit.MILLISECONDS,
-                    Threads.virtual("processhub-deferred")::start)
+        Scheduler.SHARED
+            .delaying(Duration.ofMillis(ThreadLocalRandom.current().nextLong(millis / 2, millis)),
+                    Threads.virtual("processhub-deferred"))
             .execute(() -> offer(task));
     }
 

@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -19,6 +17,7 @@ import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.protocol.LazyCollections;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,8 +91,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
         }
         if (current.held.add(mailbox) && current.held.size() == 1) {
             long left = current.roundStart + current.holdAll - Time.nanos();
-            CompletableFuture.delayedExecutor((left > 0) ? left : HOLD_ALL, TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(this::retryHeld);
+            Scheduler.SHARED.after(Duration.ofNanos((left > 0) ? left : HOLD_ALL), this::retryHeld);
         }
         return false;
     }

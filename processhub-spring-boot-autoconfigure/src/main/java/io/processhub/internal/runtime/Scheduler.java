@@ -3,6 +3,7 @@ package io.processhub.internal.runtime;
 import java.time.Duration;
 import java.util.concurrent.DelayQueue;
 import java.util.concurrent.Delayed;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.internal.logging.EscapingLogger;
@@ -25,6 +26,12 @@ public final class Scheduler implements AutoCloseable {
      * brief, because a delay of this scheduler counts as a pause of the JVM.
      */
     public static final Scheduler WATCHDOG = new Scheduler("processhub-watchdog");
+
+    /**
+     * For delays that belong to no member's scheduler. Its tasks may take locks, which
+     * those of {@link #WATCHDOG} must avoid.
+     */
+    public static final Scheduler SHARED = new Scheduler("processhub-timer");
 
     private final String name;
 
@@ -61,6 +68,15 @@ public final class Scheduler implements AutoCloseable {
     /** Run a task once. It must not block. */
     public void after(Duration delay, Runnable task) {
         at(Time.after(delay), task);
+    }
+
+    /** Return an executor that starts each task on a thread of its own after a delay. */
+    public Executor delaying(Duration delay, Threads threads) {
+        return (task) -> {
+            // Created now, so that it has the class loader of the caller.
+            Thread thread = threads.newThread(task);
+            after(delay, thread::start);
+        };
     }
 
     synchronized void at(long due, Runnable task) {

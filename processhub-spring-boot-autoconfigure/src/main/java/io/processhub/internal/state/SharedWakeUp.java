@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
+
+import io.processhub.internal.runtime.Scheduler;
 
 /**
  * Ends many short waits with one timer. A timed wait of a virtual thread wakes the JDK's
@@ -15,15 +15,12 @@ final class SharedWakeUp {
 
     static final long DELAY_NANOS = Duration.ofMillis(100).toNanos();
 
-    private static final Executor TIMER = CompletableFuture.delayedExecutor(DELAY_NANOS, TimeUnit.NANOSECONDS,
-            Runnable::run);
-
     private List<CompletableFuture<?>> waits = new ArrayList<>();
 
     /** Complete a future within the delay. */
     synchronized void add(CompletableFuture<?> wait) {
         if (this.waits.isEmpty()) {
-            TIMER.execute(() -> take().forEach((due) -> due.complete(null)));
+            Scheduler.SHARED.after(Duration.ofNanos(DELAY_NANOS), () -> take().forEach((due) -> due.complete(null)));
         }
         this.waits.add(wait);
     }

@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import javax.sql.DataSource;
@@ -21,6 +18,7 @@ import javax.sql.DataSource;
 import io.processhub.internal.runtime.BackgroundScope;
 import io.processhub.internal.runtime.ConnectionPressure;
 import io.processhub.internal.runtime.ConnectionReserve;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +53,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
     /** A transaction that takes this long to begin is presumably waiting for its pool. */
     private static final long SLOW_BEGIN = Duration.ofMillis(10).toNanos();
 
-    private static final Executor TIMER = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
     private final Supplier<Optional<ConnectionReserve>> reserve;
 
@@ -174,7 +172,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
             this.checking = !this.waiting.isEmpty();
             if (this.checking) {
                 TransactionManagerObserver.this.busy.add(this);
-                TIMER.execute(this::check);
+                Scheduler.SHARED.after(CHECK_INTERVAL, this::check);
             }
             else {
                 TransactionManagerObserver.this.busy.remove(this);

@@ -2,9 +2,9 @@ package io.processhub.internal.hazelcast.delivery;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.time.Time;
 
 /**
@@ -40,7 +40,7 @@ final class DeliveryTimer {
     }
 
     private void schedule(long nanos) {
-        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run).execute(this::checkDeadline);
+        Scheduler.SHARED.after(Duration.ofNanos(nanos), this::checkDeadline);
         this.set = true;
     }
 

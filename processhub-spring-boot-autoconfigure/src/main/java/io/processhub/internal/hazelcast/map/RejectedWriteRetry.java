@@ -1,17 +1,17 @@
 package io.processhub.internal.hazelcast.map;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
+import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RejectedWriteRetry {
 
-    private static final Executor SOON = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS,
-            Thread::startVirtualThread);
+    private static final Executor SOON = Scheduler.SHARED.delaying(Duration.ofMillis(100),
+            Threads.virtual("processhub-retry"));
 
     private static final Duration MARGIN = Duration.ofMillis(500);
 

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 import com.hazelcast.cluster.Member;
 import io.processhub.internal.hazelcast.bridge.MemberNode;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 
 /**
@@ -51,8 +51,8 @@ final class LinkRepair implements Runnable {
     }
 
     private static CompletableFuture<Boolean> probe(Member member, Duration delay) {
-        return CompletableFuture.supplyAsync(() -> Contacts.isReachable(member.getAddress()), CompletableFuture
-            .delayedExecutor(delay.toMillis(), TimeUnit.MILLISECONDS, Threads.virtual("processhub-probe")::start));
+        return CompletableFuture.supplyAsync(() -> Contacts.isReachable(member.getAddress()),
+                Scheduler.SHARED.delaying(delay, Threads.virtual("processhub-probe")));
     }
 
     @Override

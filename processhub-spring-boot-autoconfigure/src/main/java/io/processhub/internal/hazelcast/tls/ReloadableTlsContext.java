@@ -4,12 +4,13 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.HubStartException;
+import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -97,9 +98,11 @@ public final class ReloadableTlsContext implements Supplier<TlsContext> {
 
     /** Retry later if the issuer's clock is ahead of this member's. */
     private void retryOnceValid(SslBundle bundle, Instant validFrom) {
-        long millis = Duration.between(Time.now(), validFrom.plusSeconds(1)).toMillis();
-        if (millis > 0) {
-            CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(() -> retry(bundle));
+        // The conversion saturates, because a certificate can name any year.
+        long nanos = TimeUnit.NANOSECONDS.convert(Duration.between(Time.now(), validFrom.plusSeconds(1)));
+        if (nanos > 0 && nanos < Long.MAX_VALUE) {
+            Scheduler.SHARED.delaying(Duration.ofNanos(nanos), Threads.virtual("processhub-tls"))
+                .execute(() -> retry(bundle));
         }
     }
 
