@@ -2,7 +2,10 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.time.MonotonicClock;
@@ -34,6 +37,13 @@ public final class LeaseDeadline {
     /** The member's lease, which is this object unless it belongs to a range. */
     private final LeaseDeadline member;
 
+    /**
+     * The threads that wait for a renewal. A monitor or a latch would release them one
+     * after another, and each would wait for a processor before the next could. On a slow
+     * member, the last ones would resume many seconds after the renewal.
+     */
+    private final Set<Thread> waiters;
+
     private volatile long end;
 
     /**
@@ -55,6 +65,7 @@ public final class LeaseDeadline {
         this.renewalTimeout = renewalTimeout;
         this.end = required ? Time.leaseNanos() : NEVER;
         this.member = this;
+        this.waiters = ConcurrentHashMap.newKeySet();
     }
 
     /** Create the lease of children that need none. */
@@ -69,6 +80,7 @@ public final class LeaseDeadline {
         this.renewalTimeout = member.renewalTimeout;
         this.removalTimeout = member.removalTimeout;
         this.member = member;
+        this.waiters = member.waiters;
     }
 
     /** Set or remove the deadline of a range. */
@@ -86,9 +98,11 @@ public final class LeaseDeadline {
         return !isExpired() && !isLimited();
     }
 
-    public synchronized void renew(Instant until) {
+    public void renew(Instant until) {
         this.end = this.clock.nanosAt(until);
-        notifyAll();
+        if (!this.waiters.isEmpty() && !isExpired()) {
+            this.waiters.forEach(LockSupport::unpark);
+        }
     }
 
     long nanosAt(Instant instant) {
@@ -142,23 +156,29 @@ public final class LeaseDeadline {
      * Wait for a renewal. JVM pauses do not count toward the timeout, because the thread
      * that renews the lease was paused as well.
      */
-    private synchronized boolean await(Duration longest, BooleanSupplier wanted) {
-        long left = longest.toNanos();
+    private boolean await(Duration longest, BooleanSupplier wanted) {
         boolean interrupted = false;
-        while (isExpired() && left > 0 && wanted.getAsBoolean()) {
-            long before = Time.leaseNanos();
-            try {
-                TimeUnit.NANOSECONDS.timedWait(this, POLL_INTERVAL);
+        this.waiters.add(Thread.currentThread());
+        try {
+            // Do not check again once the lease was valid. After a pause in between, that
+            // would report a lease as lost that has merely expired again.
+            for (long left = longest.toNanos(); isExpired();) {
+                if (left <= 0 || !wanted.getAsBoolean()) {
+                    return !isExpired();
+                }
+                long before = Time.leaseNanos();
+                LockSupport.parkNanos(this, POLL_INTERVAL);
+                interrupted |= Thread.interrupted();
+                left -= Math.min(Time.leaseNanos() - before, POLL_INTERVAL);
             }
-            catch (InterruptedException ex) {
-                interrupted = true;
+            return true;
+        }
+        finally {
+            this.waiters.remove(Thread.currentThread());
+            if (interrupted) {
+                Thread.currentThread().interrupt();
             }
-            left -= Math.min(Time.leaseNanos() - before, POLL_INTERVAL);
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
-        return !isExpired();
     }
 
 }

@@ -54,6 +54,27 @@ class ExecutionStateTest {
         assertThat(this.fencedNotifications).hasValue(0);
     }
 
+    /**
+     * On a member that is short of CPU time, a waiting thread may not run again for
+     * seconds. If the waiters resumed one after another, those delays would add up.
+     */
+    @Test
+    void waiterThatGetsNoProcessorDelaysNeitherTheRenewalNorOtherChildren() {
+        PendingCheck other = startCheck(this.state::isActive);
+        CompletableFuture<Boolean> processor = new CompletableFuture<>();
+        Thread starved = Thread.ofVirtual().start(() -> this.lease.await(processor::join));
+        try {
+            await().until(() -> starved.getState() == Thread.State.WAITING);
+            Thread loop = Thread.ofPlatform().start(this::renew);
+
+            await().until(() -> !loop.isAlive() && other.answer().isDone());
+            assertThat(other.answer()).isCompletedWithValue(true);
+        }
+        finally {
+            processor.complete(true);
+        }
+    }
+
     @Test
     void applicationInterruptDoesNotEndWaitForLease() {
         PendingCheck asking = startCheck(this.state::isActive);
