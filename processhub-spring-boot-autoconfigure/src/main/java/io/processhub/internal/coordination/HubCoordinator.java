@@ -86,7 +86,7 @@ public final class HubCoordinator {
      * once, after the last input, so that the resulting work is batched.
      */
     public List<Effect> on(List<CoordinatorInput> signals, Instant now) {
-        return on(signals, now, Outbox.BATCH);
+        return on(signals, now, Outbox.BATCH.get());
     }
 
     /**

@@ -20,22 +20,22 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.StartResult;
 import io.processhub.internal.protocol.CoordinatorInput;
-import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
 
 /** A start request that has not completed, with the progress of each of its children. */
 final class PendingStart {
 
     /** The maximum number of unacknowledged children. */
-    static final int WINDOW = 3 * Outbox.BATCH;
+    static final Size WINDOW = Size.of("PendingStart.WINDOW", 15_000);
 
     /**
      * The largest window for durable children, each of which writes its record and loads
      * its state.
      */
-    static final int DURABLE_WINDOW = 250;
+    static final Size DURABLE_WINDOW = Size.of("PendingStart.DURABLE_WINDOW", 250);
 
-    private static final int MIN_WINDOW = 16;
+    private static final Size MIN_WINDOW = Size.of("PendingStart.MIN_WINDOW", 16);
 
     /**
      * Limits how long children that hang while starting delay the rest of a bulk start.
@@ -75,7 +75,7 @@ final class PendingStart {
         this.call = call;
         this.errors = new ArrayList<>(call.errors());
         call.specs().forEach((spec) -> this.open.put(spec.key(), spec));
-        this.window = !call.durable() ? WINDOW : isLarge() ? 4 * MIN_WINDOW : DURABLE_WINDOW;
+        this.window = !call.durable() ? WINDOW.get() : isLarge() ? 4 * MIN_WINDOW.get() : DURABLE_WINDOW.get();
     }
 
     CoordinatorInput.Start call() {
@@ -86,10 +86,10 @@ final class PendingStart {
     private void adaptWindow(Duration roundTrip) {
         long timeout = this.call.timeout().toMillis();
         if (roundTrip.toMillis() - paceMillis() > (timeout - paceMillis()) / 5) {
-            this.window = Math.max(this.window / 2, MIN_WINDOW);
+            this.window = Math.max(this.window / 2, MIN_WINDOW.get());
         }
         else if (roundTrip.toMillis() < timeout / 3) {
-            this.window = Math.min(this.window * 3 / 2, DURABLE_WINDOW);
+            this.window = Math.min(Math.ceilDiv(this.window * 3, 2), DURABLE_WINDOW.get());
         }
     }
 
@@ -97,7 +97,7 @@ final class PendingStart {
      * Return whether the responses can take longer than one timeout on a busy cluster.
      */
     boolean isLarge() {
-        return this.call.specs().size() > DURABLE_WINDOW;
+        return this.call.specs().size() > Math.min(DURABLE_WINDOW.get(), WINDOW.get());
     }
 
     /** Return how long an owner may wait for a child to run before it responds. */

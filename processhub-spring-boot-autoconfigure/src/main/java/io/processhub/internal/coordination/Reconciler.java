@@ -118,7 +118,7 @@ final class Reconciler {
             this.quorum.grants().releaseUnused(keys);
         }
         this.quarantine.flush();
-        if (limit >= Outbox.BATCH || this.member.work().isEmpty() || !this.registry.calls().mayLinger()) {
+        if (limit >= Outbox.BATCH.get() || this.member.work().isEmpty() || !this.registry.calls().mayLinger()) {
             this.registry.calls().flush();
         }
 

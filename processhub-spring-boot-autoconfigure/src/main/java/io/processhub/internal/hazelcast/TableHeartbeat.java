@@ -17,6 +17,7 @@ import io.processhub.internal.runtime.MemberTable;
 import io.processhub.internal.runtime.MemberTable.Entry;
 import io.processhub.internal.runtime.MemberTable.Row;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
@@ -39,7 +40,7 @@ final class TableHeartbeat implements AutoCloseable {
 
     private static final Duration STALE = Duration.ofMinutes(1);
 
-    private static final int MAX_DELETIONS = 500;
+    private static final Size MAX_DELETIONS = Size.of("TableHeartbeat.MAX_DELETIONS", 500);
 
     private final String id = UUID.randomUUID().toString();
 
@@ -102,7 +103,7 @@ final class TableHeartbeat implements AutoCloseable {
         List<String> stale = peers().stream()
             .filter((peer) -> peer.row().age().abs().compareTo(STALE) > 0)
             .map((peer) -> peer.row().entry().id())
-            .limit(MAX_DELETIONS)
+            .limit(MAX_DELETIONS.get())
             .toList();
         this.foundStale |= !stale.isEmpty();
         // Until this member has joined, others that start need this sign of a restore.

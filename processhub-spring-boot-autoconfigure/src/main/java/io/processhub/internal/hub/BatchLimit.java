@@ -28,8 +28,8 @@ final class BatchLimit {
     /** Create a limit. It stays at its maximum if there is no lease. */
     BatchLimit(@Nullable Duration lease) {
         this.targetNanos = (lease != null) ? lease.toNanos() / ITERATIONS_PER_LEASE : Long.MAX_VALUE;
-        this.value = (lease != null) ? MIN : Outbox.BATCH;
-        this.max = (lease != null) ? MAX_WITH_LEASE : Outbox.BATCH;
+        this.value = (lease != null) ? MIN : Outbox.BATCH.get();
+        this.max = (lease != null) ? MAX_WITH_LEASE : Outbox.BATCH.get();
     }
 
     int get() {

@@ -126,14 +126,14 @@ final class CallerUpdates {
         }
         List<Long> buckets = new ArrayList<>();
         List<ChildRecord> records = new ArrayList<>();
-        for (int i = 0; i < RegistryView.BUCKETS && records.size() < Outbox.BATCH; i++) {
+        for (int i = 0; i < RegistryView.BUCKETS && records.size() < Outbox.BATCH.get(); i++) {
             if (this.snapshot.get(i).digest() != poll.digest().get(i)) {
                 buckets.add((long) i);
                 records.addAll(this.snapshot.get(i).records());
             }
         }
         this.cluster.send(poll.replyTo(),
-                new Message.RegistryBuckets(buckets, records, records.size() >= Outbox.BATCH));
+                new Message.RegistryBuckets(buckets, records, records.size() >= Outbox.BATCH.get()));
     }
 
     /**

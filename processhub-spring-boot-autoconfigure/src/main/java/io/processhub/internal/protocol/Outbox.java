@@ -10,6 +10,7 @@ import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
+import io.processhub.internal.size.Size;
 
 /**
  * Collects the {@link Effect actions} that one iteration of the event loop requests.
@@ -22,7 +23,7 @@ public final class Outbox {
      * Maximum number of records, commands or specs in a batch, so that one batch does not
      * delay all subsequent work.
      */
-    public static final int BATCH = 5000;
+    public static final Size BATCH = new Size("Outbox.BATCH", 5000, 2);
 
     private final List<Effect> effects = new ArrayList<>();
 
@@ -82,8 +83,8 @@ public final class Outbox {
 
     public static <T> List<List<T>> chunks(List<T> all) {
         List<List<T>> chunks = new ArrayList<>();
-        for (int from = 0; from < all.size(); from += BATCH) {
-            chunks.add(all.subList(from, Math.min(all.size(), from + BATCH)));
+        for (int from = 0; from < all.size(); from += BATCH.get()) {
+            chunks.add(all.subList(from, Math.min(all.size(), from + BATCH.get())));
         }
         return chunks;
     }

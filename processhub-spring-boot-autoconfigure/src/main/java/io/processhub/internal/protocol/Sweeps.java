@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
+import io.processhub.internal.size.Size;
+
 /**
  * Spreads passes over all children across iterations of the event loop, so that they do
  * not delay the lease.
@@ -12,9 +14,9 @@ import java.util.function.Consumer;
 public final class Sweeps {
 
     /** Visiting a child is about this many times cheaper than reconciling it. */
-    private static final int VISITS_PER_RECONCILIATION = 20;
+    private static final Size VISITS_PER_RECONCILIATION = Size.of("Sweeps.VISITS_PER_RECONCILIATION", 20);
 
-    private static final int FIRST_VISITS = 1000;
+    private static final Size FIRST_VISITS = Size.of("Sweeps.FIRST_VISITS", 1000);
 
     private final Map<String, Sweep<?>> running = new LinkedHashMap<>();
 
@@ -27,7 +29,7 @@ public final class Sweeps {
      * @param items must tolerate changes between iterations
      */
     public <T> void begin(String name, Iterator<T> items, Consumer<T> visitor, Runnable end) {
-        advance(name, new Sweep<>(items, visitor, end), FIRST_VISITS);
+        advance(name, new Sweep<>(items, visitor, end), FIRST_VISITS.get());
     }
 
     /**
@@ -37,7 +39,7 @@ public final class Sweeps {
     public void advance(int limit) {
         if (!isEmpty()) {
             new LinkedHashMap<>(this.running)
-                .forEach((name, sweep) -> advance(name, sweep, limit * VISITS_PER_RECONCILIATION));
+                .forEach((name, sweep) -> advance(name, sweep, limit * VISITS_PER_RECONCILIATION.get()));
         }
     }
 

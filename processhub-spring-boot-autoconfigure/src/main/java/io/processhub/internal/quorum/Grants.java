@@ -23,6 +23,7 @@ import io.processhub.internal.protocol.Term;
 import io.processhub.internal.protocol.VoterSet;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.protocol.WorkQueue;
+import io.processhub.internal.size.Size;
 
 /**
  * Requests grants from the voters. A grant reserves a child exclusively for this member,
@@ -41,7 +42,7 @@ public final class Grants {
      * The maximum number of grants that are requested at a time, because lease renewals
      * queue behind them.
      */
-    private static final int MAX_IN_FLIGHT = Outbox.BATCH / 2;
+    private static final Size MAX_IN_FLIGHT = Size.of("Grants.MAX_IN_FLIGHT", 2500);
 
     private final LocalMember member;
 
@@ -203,11 +204,11 @@ public final class Grants {
         for (Map<ChildKey, Long> grants : this.handing.values()) {
             requested += grants.size();
         }
-        if (requested >= MAX_IN_FLIGHT) {
+        if (requested >= MAX_IN_FLIGHT.get()) {
             this.deferred.soon(key);
             this.used.add(key);
         }
-        return requested < MAX_IN_FLIGHT;
+        return requested < MAX_IN_FLIGHT.get();
     }
 
     private boolean mayRequest(ChildKey key) {
@@ -251,8 +252,8 @@ public final class Grants {
         this.handing.forEach(this::send);
         this.toRequest.clear();
         this.handing.clear();
-        if (this.inFlight.size() <= MAX_IN_FLIGHT / 2) {
-            this.member.work().soon(this.deferred.take(MAX_IN_FLIGHT - this.inFlight.size()));
+        if (this.inFlight.size() <= MAX_IN_FLIGHT.get() / 2) {
+            this.member.work().soon(this.deferred.take(MAX_IN_FLIGHT.get() - this.inFlight.size()));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.size.Size;
 
 /**
  * The children that the voters reserve for this member, with a versioned change log. A
@@ -19,7 +20,7 @@ final class Holdings {
      * Maximum size of the change log. A voter that has missed more changes receives the
      * full list of children.
      */
-    private static final int MAX_CHANGES = 50_000;
+    private static final Size MAX_CHANGES = Size.of("Holdings.MAX_CHANGES", 50_000);
 
     private final Map<ChildKey, Holding> holdings = new LinkedHashMap<>();
 
@@ -75,7 +76,7 @@ final class Holdings {
 
     private void change(ChildKey key, long epoch) {
         this.log.add(new Change(this.version, key, epoch));
-        if (this.log.size() > MAX_CHANGES) {
+        if (this.log.size() > MAX_CHANGES.get()) {
             this.log.remove();
         }
     }

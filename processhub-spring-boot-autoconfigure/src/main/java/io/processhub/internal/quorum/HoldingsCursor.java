@@ -1,5 +1,7 @@
 package io.processhub.internal.quorum;
 
+import io.processhub.internal.size.Size;
+
 /**
  * Tracks which of this member's {@link Holdings} one voter has received. A few changes
  * are repeated until the voter confirms them, so that a lost request does no harm. Many
@@ -8,7 +10,7 @@ package io.processhub.internal.quorum;
 final class HoldingsCursor {
 
     /** The number of entries that a message may repeat at every renewal. */
-    static final int MAX_REPEATED = 64;
+    static final Size MAX_REPEATED = Size.of("HoldingsCursor.MAX_REPEATED", 64);
 
     private long confirmed = -1;
 
@@ -29,7 +31,7 @@ final class HoldingsCursor {
      */
     long nextBase(Holdings holdings, long sequence) {
         long unconfirmed = (this.confirmed < 0) ? holdings.size() : holdings.version() - this.confirmed;
-        long base = (unconfirmed <= MAX_REPEATED) ? this.confirmed : Math.max(this.sent, this.confirmed);
+        long base = (unconfirmed <= MAX_REPEATED.get()) ? this.confirmed : Math.max(this.sent, this.confirmed);
         this.assumed = Math.max(this.assumed, base);
         this.sent = holdings.version();
         this.latest = sequence;

@@ -92,7 +92,7 @@ final class Voter {
     }
 
     void receive(VotingMessage.TableRequest request) {
-        if (this.table.size() > HoldingsCursor.MAX_REPEATED && !maySendTable(request)) {
+        if (this.table.size() > HoldingsCursor.MAX_REPEATED.get() && !maySendTable(request)) {
             return;
         }
         List<List<VotingMessage.Grant>> parts = Outbox.chunks(this.table.all());

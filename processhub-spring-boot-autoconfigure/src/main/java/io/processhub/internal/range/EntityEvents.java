@@ -77,7 +77,7 @@ public final class EntityEvents {
         toRecords.stream()
             .filter((node) -> !before.contains(node))
             .forEach((node) -> active.get()
-                .gather(Gatherers.windowFixed(Outbox.BATCH))
+                .gather(Gatherers.windowFixed(Outbox.BATCH.get()))
                 .forEach((records) -> this.cluster.send(node, new EntityMessage.EntityChanges(records, List.of()))));
     }
 

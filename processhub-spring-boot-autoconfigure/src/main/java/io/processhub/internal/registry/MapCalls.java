@@ -128,7 +128,8 @@ public final class MapCalls {
      * for each bucket, however few commands it has.
      */
     public boolean mayLinger() {
-        return this.next.size() < Outbox.BATCH / 2 && this.member.now().isBefore(this.collectingSince.plus(MAX_LINGER));
+        return this.next.size() < Outbox.BATCH.get() / 2
+                && this.member.now().isBefore(this.collectingSince.plus(MAX_LINGER));
     }
 
     /** Send the commands added since the last call. */

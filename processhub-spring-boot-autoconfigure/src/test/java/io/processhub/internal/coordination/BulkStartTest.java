@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Tests that a start of many durable children is paced by their completions. */
 class BulkStartTest {
 
-    private static final int CHILDREN = 6 * PendingStart.DURABLE_WINDOW;
+    private static final int CHILDREN = 6 * PendingStart.DURABLE_WINDOW.get();
 
     private static final List<Integer> GROWING = List.of(64, 96, 144, 216, 250, 250, 250, 230);
 

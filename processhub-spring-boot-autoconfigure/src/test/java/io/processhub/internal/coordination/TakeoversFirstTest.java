@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class TakeoversFirstTest {
 
-    private static final int OWN = 2 * Outbox.BATCH + 1000;
+    private static final int OWN = 2 * Outbox.BATCH.get() + 1000;
 
     private static final Member C = CoordinatorHarness.member("c");
 

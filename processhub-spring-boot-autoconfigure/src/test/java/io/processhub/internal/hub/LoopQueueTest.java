@@ -66,7 +66,7 @@ class LoopQueueTest {
         List.of(leased, free).forEach((limit) -> limit.record(Duration.ofSeconds(1).toNanos(), true));
         leased.record(1, false);
         assertThat(leased.get()).isEqualTo(BatchLimit.MIN);
-        assertThat(free.get()).isEqualTo(Outbox.BATCH);
+        assertThat(free.get()).isEqualTo(Outbox.BATCH.get());
     }
 
     private static CoordinatorInput row(long request) {

@@ -174,7 +174,7 @@ final class Chaos {
 
     /** Like {@link #fight}, with former primaries that some members still read. */
     static int fightWithDeposedArbiter(long seed, PartitionToleranceStrategy tolerance) {
-        return run(seed, null, tolerance, (run) -> {
+        return runWithCurrentSizes(seed, null, tolerance, (run) -> {
             run.faults().deposeArbiter();
             if (seed % 2 == 0) {
                 run.faults().injectArbiterFaults();
@@ -368,6 +368,11 @@ final class Chaos {
     }
 
     private static int run(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
+            Consumer<RandomRun> course) {
+        return Simulation.withSizesOf(seed, () -> runWithCurrentSizes(seed, bug, tolerance, course));
+    }
+
+    private static int runWithCurrentSizes(long seed, @Nullable Bug bug, PartitionToleranceStrategy tolerance,
             Consumer<RandomRun> course) {
         Simulation simulation = new Simulation(seed, bug, tolerance);
         // Every fourth cold swap hands over state.

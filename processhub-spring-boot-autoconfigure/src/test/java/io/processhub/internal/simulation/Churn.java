@@ -69,7 +69,7 @@ final class Churn {
      * @return the number of completed client calls
      */
     static int play(long seed, PartitionToleranceStrategy tolerance, RedundancyStrategy redundancy) {
-        return play(seed, new Churn(seed, tolerance, redundancy), Churn::play);
+        return Simulation.withSizesOf(seed, () -> play(seed, new Churn(seed, tolerance, redundancy), Churn::play));
     }
 
     /**
@@ -78,7 +78,8 @@ final class Churn {
      * leave.
      */
     static int withPauses(long seed, PartitionToleranceStrategy tolerance) {
-        return play(seed, new Churn(seed, tolerance, new Singularity()), Churn::pauseAndReplace);
+        return Simulation.withSizesOf(seed,
+                () -> play(seed, new Churn(seed, tolerance, new Singularity()), Churn::pauseAndReplace));
     }
 
     private static int play(long seed, Churn churn, Consumer<Churn> run) {

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.IntSupplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
@@ -14,6 +16,7 @@ import io.processhub.Member;
 import io.processhub.PartitionToleranceStrategy;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.support.SmallSizes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +90,22 @@ final class Simulation {
         this.network = new SimNetwork(this.scheduler, this.sides::node, bug);
         this.invariants = new Invariants(this, this.scheduler, this.setup);
         this.settling = new Settling(this, this.scheduler, this.setup);
+    }
+
+    /**
+     * Run a seed, with small pages, batches and caches for half of all seeds. The choice
+     * is independent of the remainders by which runs select their features.
+     */
+    static int withSizesOf(long seed, IntSupplier run) {
+        if (new SplittableRandom(seed).nextBoolean()) {
+            return run.getAsInt();
+        }
+        try (SmallSizes _ = SmallSizes.inThread(seed)) {
+            return run.getAsInt();
+        }
+        catch (AssertionError ex) {
+            throw new AssertionError("with small sizes, " + ex.getMessage(), ex);
+        }
     }
 
     /** Make the children durable. */

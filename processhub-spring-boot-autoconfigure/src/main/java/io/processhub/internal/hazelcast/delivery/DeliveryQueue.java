@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,10 +36,10 @@ final class DeliveryQueue {
 
     private static final int MAX_QUEUED = 200_000;
 
-    private static final int MAX_BATCH_SIZE = 1_000;
+    private static final Size MAX_BATCH_SIZE = Size.of("DeliveryQueue.MAX_BATCH_SIZE", 1_000);
 
     /** Limits how long one delivery occupies the connection. */
-    private static final int MAX_BATCH_BYTES = 256 * 1024;
+    private static final Size MAX_BATCH_BYTES = Size.of("DeliveryQueue.MAX_BATCH_BYTES", 256 * 1024);
 
     private static final Duration RECEIPT_TIMEOUT = Duration.ofMillis(20);
 
@@ -191,7 +192,7 @@ final class DeliveryQueue {
     private List<Parcel> next() {
         List<Parcel> parcels = new ArrayList<>();
         int bytes = 0;
-        while (parcels.size() < MAX_BATCH_SIZE && bytes < MAX_BATCH_BYTES) {
+        while (parcels.size() < MAX_BATCH_SIZE.get() && bytes < MAX_BATCH_BYTES.get()) {
             Parcel parcel = poll(parcels.isEmpty());
             if (parcel == null) {
                 break;

@@ -6,6 +6,7 @@ import io.processhub.internal.hazelcast.wire.Wire;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Parcel implements Delivery.Payload {
 
     /** Limits the cost of sending a message twice. */
-    private static final int MAX_ONE_WAY_BYTES = 4096;
+    private static final Size MAX_ONE_WAY_BYTES = Size.of("Parcel.MAX_ONE_WAY_BYTES", 4096);
 
     private final Message message;
 
@@ -38,7 +39,7 @@ final class Parcel implements Delivery.Payload {
      */
     boolean suitsOneWay() {
         try {
-            return this.message instanceof CallMessage && bytes().length <= MAX_ONE_WAY_BYTES;
+            return this.message instanceof CallMessage && bytes().length <= MAX_ONE_WAY_BYTES.get();
         }
         catch (RuntimeException ex) {
             // The queue reports the failure when it builds the delivery.

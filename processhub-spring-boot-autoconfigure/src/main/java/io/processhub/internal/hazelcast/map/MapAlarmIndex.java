@@ -20,6 +20,7 @@ import com.hazelcast.core.EntryAdapter;
 import com.hazelcast.core.EntryEvent;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.DueAlarm;
 import io.processhub.internal.store.StateEnvelope;
@@ -44,7 +45,7 @@ final class MapAlarmIndex implements AlarmIndex {
     /** The time between two scans, as a multiple of the time that one takes. */
     private static final int SCAN_INTERVAL_FACTOR = 1000;
 
-    private static final int KEYS_PER_READ = 200;
+    private static final Size KEYS_PER_READ = Size.of("MapAlarmIndex.KEYS_PER_READ", 200);
 
     private final HazelcastInstance hazelcast;
 
@@ -85,8 +86,8 @@ final class MapAlarmIndex implements AlarmIndex {
             this.members = current;
         }
         List<StateKey> keys = List.copyOf(this.changed);
-        for (int from = 0; from < keys.size(); from += KEYS_PER_READ) {
-            read(new HashSet<>(keys.subList(from, Math.min(keys.size(), from + KEYS_PER_READ))));
+        for (int from = 0; from < keys.size(); from += KEYS_PER_READ.get()) {
+            read(new HashSet<>(keys.subList(from, Math.min(keys.size(), from + KEYS_PER_READ.get()))));
         }
         return this.byTime.stream().takeWhile((alarm) -> !alarm.time().isAfter(now)).iterator();
     }

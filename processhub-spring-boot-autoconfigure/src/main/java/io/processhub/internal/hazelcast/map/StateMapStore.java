@@ -14,6 +14,7 @@ import io.processhub.ChildKey;
 import io.processhub.hazelcast.map.StoreRefusal;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import io.processhub.internal.protocol.ChildTraits;
+import io.processhub.internal.size.Size;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.StoredState;
@@ -26,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateMapStore implements MapStore<StateKey, StateEntry> {
 
-    private static final int MAX_BATCH_SIZE = 200;
+    private static final Size MAX_BATCH_SIZE = Size.of("StateMapStore.MAX_BATCH_SIZE", 200);
 
-    private static final int MAX_BATCH_BYTES = 4 << 20;
+    private static final Size MAX_BATCH_BYTES = Size.of("StateMapStore.MAX_BATCH_BYTES", 4 << 20);
 
     private static final int MAX_ATTEMPTS = 3;
 
@@ -137,7 +138,7 @@ public final class StateMapStore implements MapStore<StateKey, StateEntry> {
         for (Map.Entry<ChildKey, StoredState> entry : this.pending.entrySet()) {
             batch.put(entry.getKey(), entry.getValue());
             bytes += Objects.requireNonNull(entry.getValue().bytes()).length;
-            if (batch.size() == MAX_BATCH_SIZE || bytes >= MAX_BATCH_BYTES) {
+            if (batch.size() == MAX_BATCH_SIZE.get() || bytes >= MAX_BATCH_BYTES.get()) {
                 saveBatch(batch);
                 batch = new LinkedHashMap<>();
                 bytes = 0;

@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
+import io.processhub.internal.size.Size;
+
 /**
  * Limits the bytes of large writes that are in flight. On a congested connection, backups
  * are acknowledged too late, and the retries would congest it further. The hash of a
@@ -17,13 +19,13 @@ import java.util.stream.Stream;
  */
 final class WriteWindow {
 
-    static final int WINDOW_BYTES = 512 * 1024;
+    static final Size WINDOW_BYTES = Size.of("WriteWindow.WINDOW_BYTES", 512 * 1024);
 
-    static final int LARGE_BYTES = 32 * 1024;
+    static final Size LARGE_BYTES = Size.of("WriteWindow.LARGE_BYTES", 32 * 1024);
 
     private final Duration maxHold;
 
-    private final List<Semaphore> windows = Stream.generate(() -> new Semaphore(WINDOW_BYTES, true))
+    private final List<Semaphore> windows = Stream.generate(() -> new Semaphore(WINDOW_BYTES.get(), true))
         .limit(256)
         .toList();
 
@@ -34,9 +36,9 @@ final class WriteWindow {
 
     /** Block until a write fits, and count it until its response completes. */
     void enter(int bytes, Supplier<Set<?>> members, CompletableFuture<?> response) {
-        if (bytes >= LARGE_BYTES) {
+        if (bytes >= LARGE_BYTES.get()) {
             Semaphore window = this.windows.get(Math.floorMod(members.get().hashCode(), this.windows.size()));
-            int permits = Math.min(bytes, WINDOW_BYTES);
+            int permits = Math.min(bytes, WINDOW_BYTES.get());
             window.acquireUninterruptibly(permits);
             response.copy()
                 .orTimeout(this.maxHold.toNanos(), TimeUnit.NANOSECONDS)

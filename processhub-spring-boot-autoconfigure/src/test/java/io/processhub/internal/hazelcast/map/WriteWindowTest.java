@@ -20,10 +20,10 @@ class WriteWindowTest {
     void onlyLargeWritesToTheSameMembersWaitForAResponse() {
         WriteWindow window = new WriteWindow(Duration.ofHours(1));
         CompletableFuture<?> response = new CompletableFuture<>();
-        window.enter(2 * WriteWindow.WINDOW_BYTES, () -> Set.of("a"), response);
-        Thread large = write(window, WriteWindow.LARGE_BYTES, "a");
-        Thread small = write(window, WriteWindow.LARGE_BYTES - 1, "a");
-        Thread elsewhere = write(window, WriteWindow.WINDOW_BYTES, "b");
+        window.enter(2 * WriteWindow.WINDOW_BYTES.get(), () -> Set.of("a"), response);
+        Thread large = write(window, WriteWindow.LARGE_BYTES.get(), "a");
+        Thread small = write(window, WriteWindow.LARGE_BYTES.get() - 1, "a");
+        Thread elsewhere = write(window, WriteWindow.WINDOW_BYTES.get(), "b");
         await().until(() -> !small.isAlive() && !elsewhere.isAlive() && large.getState() == Thread.State.WAITING);
         response.completeExceptionally(new TimeoutException());
         await().until(() -> !large.isAlive());
@@ -33,8 +33,8 @@ class WriteWindowTest {
     void lostResponseDoesNotBlockTheWindow() {
         WriteWindow window = new WriteWindow(Duration.ofMillis(10));
         CompletableFuture<?> lost = new CompletableFuture<>();
-        window.enter(WriteWindow.WINDOW_BYTES, () -> Set.of("a"), lost);
-        Thread next = write(window, WriteWindow.WINDOW_BYTES, "a");
+        window.enter(WriteWindow.WINDOW_BYTES.get(), () -> Set.of("a"), lost);
+        Thread next = write(window, WriteWindow.WINDOW_BYTES.get(), "a");
         await().until(() -> !next.isAlive());
         assertThat(lost).isNotDone();
     }
