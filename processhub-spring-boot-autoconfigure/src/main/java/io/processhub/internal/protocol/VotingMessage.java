@@ -44,14 +44,16 @@ public sealed interface VotingMessage extends Message {
      * @param lease the sender's lease duration, if it waits that long after evicting a
      * member; earlier versions do not
      * @param extension the longer lease that the sender needs because it is slow, or zero
+     * @param awaitsArbiter whether the sender could not vote yet if it became a voter,
+     * because it has not read the arbiter's record
      */
     record LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet voterSet,
-            long version, long base, Map<ChildKey, Long> changes, @Nullable Duration lease,
-            Duration extension) implements VotingMessage {
+            long version, long base, Map<ChildKey, Long> changes, @Nullable Duration lease, Duration extension,
+            boolean awaitsArbiter) implements VotingMessage {
 
         public LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet voterSet,
                 long version, long base, Map<ChildKey, Long> changes) {
-            this(holder, replyTo, sequence, term, voterSet, version, base, changes, null, Duration.ZERO);
+            this(holder, replyTo, sequence, term, voterSet, version, base, changes, null, Duration.ZERO, false);
         }
 
         public LeaseRequest {

@@ -69,6 +69,14 @@ final class ArbiterLease {
         return this.shortTimeout;
     }
 
+    /**
+     * Return how long a write may take without a gap in the votes. The time counts from
+     * when a write was sent, and the next one is sent only after its response.
+     */
+    Duration maxWriteTime(long number) {
+        return (isShort(number) ? this.shortDuration : this.normalDuration).dividedBy(2);
+    }
+
     private static Duration usable(Duration timeout) {
         return timeout.multipliedBy(USABLE_PERCENT).dividedBy(100);
     }
@@ -79,6 +87,11 @@ final class ArbiterLease {
     boolean isValid(long number, Instant now) {
         boolean normal = now.isBefore(this.end) || (number > this.lastRead && now.isBefore(this.endOfLater));
         return normal && (!isShort(number) || isWithinShortTimeout(now));
+    }
+
+    /** Return whether this member could vote under a record that is written now. */
+    boolean coversNextRecord(Instant now) {
+        return now.isBefore(this.end) || now.isBefore(this.endOfLater);
     }
 
     /** Return how much longer this member may vote under the given record. */

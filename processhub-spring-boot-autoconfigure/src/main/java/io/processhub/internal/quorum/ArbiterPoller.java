@@ -1,5 +1,6 @@
 package io.processhub.internal.quorum;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 
@@ -30,6 +31,9 @@ final class ArbiterPoller {
 
     /** When a read last returned the current voter set. */
     private Instant currentAt = Instant.MIN;
+
+    /** How long that read took. The next one cannot be expected to return sooner. */
+    private Duration readTime = Duration.ZERO;
 
     private Instant notBefore = Instant.MIN;
 
@@ -83,6 +87,7 @@ final class ArbiterPoller {
     }
 
     void receive(@Nullable ArbiterRecord arbiterRecord) {
+        Instant sent = Objects.requireNonNullElse(this.sentAt, this.member.now());
         this.sentAt = null;
         if (arbiterRecord == null) {
             this.notBefore = this.member.now().plus(this.times.percent(50));
@@ -90,6 +95,7 @@ final class ArbiterPoller {
         }
         if (isCurrent(arbiterRecord)) {
             this.currentAt = this.member.now();
+            this.readTime = this.member.runningSince(sent);
         }
     }
 
@@ -100,7 +106,7 @@ final class ArbiterPoller {
 
     /** Return whether the arbiter has recently returned the current voter set. */
     boolean isInSync() {
-        return !this.member.hasRunFor(this.times.duration(), this.currentAt);
+        return !this.member.hasRunFor(this.times.duration().plus(this.readTime), this.currentAt);
     }
 
 }

@@ -89,6 +89,11 @@ final class ArbiterVoting extends Voting {
         return true;
     }
 
+    @Override
+    boolean awaitsArbiter() {
+        return !this.arbiterLease.coversNextRecord(member().now());
+    }
+
     /** A longer lease must also expire before another member can replace the voters. */
     @Override
     Duration promise(Duration extension) {

@@ -71,6 +71,8 @@ final class Arbitration implements VoterSetManager {
 
     private final Resignations resignations;
 
+    private final LatencyWarning latency;
+
     /** The request in flight, or {@code null} if there is none. */
     private @Nullable Request pending;
 
@@ -113,6 +115,7 @@ final class Arbitration implements VoterSetManager {
                 arbiterLease.isShortWhenAlone());
         this.poller = new ArbiterPoller(member, times, voting);
         this.evictions = new Evictions(member, times, lease);
+        this.latency = new LatencyWarning(member);
         this.resignations = new Resignations(member, times, voting, arbiterLease, lease);
     }
 
@@ -428,6 +431,7 @@ final class Arbitration implements VoterSetManager {
             this.poller.written(last);
             this.confirmedAt = request.sentAt();
             this.arbiterLease.confirmed(request.sentAt());
+            measureLatency(request);
         }
 
         if (number == question.number() && !committed) {
@@ -441,6 +445,20 @@ final class Arbitration implements VoterSetManager {
         if (!voted && this.voting.mayVote()) {
             this.lease.renewSoon();
         }
+    }
+
+    private void measureLatency(Request request) {
+        long number = this.voting.term().ballot();
+        this.latency.responded("The arbiter database", request.sentAt(), this.arbiterLease.maxWriteTime(number),
+                "for this member to keep its lease ("
+                        + (this.arbiterLease.isShort(number) ? shortTimeoutSource()
+                                : "processhub.partition-tolerance.database.outage")
+                        + "). The children on this member may be suspended between two writes.");
+    }
+
+    private String shortTimeoutSource() {
+        return this.arbiterLease.isShortWhenAlone() ? "processhub.partition-tolerance.database.lone-outage"
+                : "three times processhub.lease-duration";
     }
 
     /** Apply what a response proves. A former primary may have sent it. */
@@ -459,9 +477,7 @@ final class Arbitration implements VoterSetManager {
                 && this.arbiterLease.isShort(this.voting.term().ballot())) {
             this.member.warn("The arbiter is unreachable (" + failure
                     + "). Another member may take over, so children on this member are suspended within "
-                    + this.arbiterLease.shortTimeout().toMillis() + " ms ("
-                    + (this.arbiterLease.isShortWhenAlone() ? "processhub.partition-tolerance.database.lone-outage"
-                            : "three times processhub.lease-duration")
+                    + this.arbiterLease.shortTimeout().toMillis() + " ms (" + shortTimeoutSource()
                     + ") unless the arbiter accepts a write.");
         }
         else if (this.arbiterFailure == null) {

@@ -59,6 +59,8 @@ public final class GrantTable {
 
         private Instant renewedAt = Instant.MIN;
 
+        private boolean awaitsArbiter;
+
         /** Until when this voter reserves the confirmed grants of this slow member. */
         private Instant extendedUntil = Instant.MIN;
 
@@ -292,6 +294,7 @@ public final class GrantTable {
         request.changes().forEach((key, epoch) -> holder.contested.put(key, epoch));
         holder.contested.entrySet().removeIf((held) -> register(request.holder(), held.getKey(), held.getValue(), now));
         holder.renewedAt = now;
+        holder.awaitsArbiter = request.awaitsArbiter();
         Map<ChildKey, Long> contested = new LinkedHashMap<>();
         holder.contested.keySet().forEach((key) -> contested.put(key, epochOf(key)));
         return contested;
@@ -306,6 +309,14 @@ public final class GrantTable {
     public @Nullable MemberId holderOf(ChildKey key) {
         GrantEntry entry = this.entries.get(key);
         return (entry == null || entry.free) ? null : entry.holder;
+    }
+
+    /**
+     * Return whether a member reported in its last renewal that it could not vote yet.
+     */
+    boolean awaitsArbiter(MemberId member) {
+        Holder holder = this.holders.get(member);
+        return holder != null && holder.awaitsArbiter;
     }
 
     /** Return when this voter last renewed a member's lease. */

@@ -162,9 +162,10 @@ public final class Lease {
     void observe(VotingMessage.LeaseRequest request) {
         Duration lease = request.lease();
         if (lease != null && this.voting.isArbitrated()) {
-            Peer peer = this.peers.computeIfAbsent(request.holder(), (id) -> new Peer());
+            Peer peer = this.peers.computeIfAbsent(request.holder(), (id) -> new Peer(this.member));
             peer.lease = lease;
             peer.awaitsEvicted = true;
+
         }
     }
 
@@ -361,28 +362,35 @@ public final class Lease {
         }
     }
 
-    /** Under an arbiter, a late response still shows that a longer lease is needed. */
     private boolean isLate(Round round) {
-        return this.member.now()
-            .isAfter(round.sentAt()
-                .plus(this.voting.isArbitrated() ? this.times.longest() : this.times.responseTimeout()));
+        return this.member.now().isAfter(round.sentAt().plus(voteTimeout()));
+    }
+
+    /** Under an arbiter, a late response still shows that a longer lease is needed. */
+    private Duration voteTimeout() {
+        return this.voting.isArbitrated() ? this.times.longest() : this.times.responseTimeout();
     }
 
     private void send(Member voter, long sequence, VoterSet voterSet) {
-        Peer peer = this.peers.computeIfAbsent(voter.id(), (id) -> new Peer());
+        Peer peer = this.peers.computeIfAbsent(voter.id(), (id) -> new Peer(this.member));
         long base = peer.cursor.nextBase(this.holdings, sequence);
         Map<ChildKey, Long> changes = (base < 0) ? this.holdings.all() : this.holdings.since(base);
         boolean known = peer.term.equals(voterSet.term());
         peer.askedAt = Objects.requireNonNullElse(peer.askedAt, this.member.now());
+        if (peer.timedSentAt == null) {
+            peer.timedSequence = sequence;
+            peer.timedSentAt = this.member.now();
+        }
         this.member.send(voter.node(),
                 new VotingMessage.LeaseRequest(this.member.self(), this.member.node(), sequence, voterSet.term(),
                         known ? null : voterSet, this.holdings.version(), base, changes,
                         this.voting.isArbitrated() ? this.times.duration() : null, this.voting.isArbitrated()
-                                ? this.extension.wanted(shortestTimes().voted(), this.member.now()) : Duration.ZERO));
+                                ? this.extension.wanted(shortestTimes().voted(), this.member.now()) : Duration.ZERO,
+                        this.voting.awaitsArbiter()));
     }
 
     void receive(VotingMessage.LeaseResponse answer) {
-        Peer peer = this.peers.computeIfAbsent(answer.voter(), (id) -> new Peer());
+        Peer peer = this.peers.computeIfAbsent(answer.voter(), (id) -> new Peer(this.member));
         Round round = this.rounds.get(answer.sequence());
         lastResponse(peer, answer, round);
         if (round == null || !answer.confirmed() && !answer.provisional()) {
@@ -404,6 +412,7 @@ public final class Lease {
 
     private void lastResponse(Peer peer, VotingMessage.LeaseResponse answer, @Nullable Round round) {
         logSilence(answer.voter(), peer);
+        measureLatency(peer, answer);
         peer.respondedAt = this.member.now();
         peer.askedAt = null;
         peer.lease = answer.lease();
@@ -421,6 +430,18 @@ public final class Lease {
                     || lacksBase(answer.status(), round) && peer.cursor.rewind(answer.sequence());
             this.urgent |= curable && !peer.repeated;
             peer.repeated |= curable;
+        }
+    }
+
+    private void measureLatency(Peer peer, VotingMessage.LeaseResponse answer) {
+        Instant sentAt = peer.timedSentAt;
+        if (sentAt != null && answer.sequence() == peer.timedSequence && !answer.voter().equals(this.member.self())) {
+            peer.latency.responded("Member " + answer.voter(), sentAt, voteTimeout(),
+                    "for its vote to count (processhub.lease-duration). Until it does, or the network is faster,"
+                            + " children may be unable to start, move or run on this member.");
+        }
+        if (answer.sequence() >= peer.timedSequence) {
+            peer.timedSentAt = null;
         }
     }
 
@@ -548,7 +569,8 @@ public final class Lease {
         if (version > this.covered) {
             long from = this.covered;
             this.covered = version;
-            this.member.work().soon(this.holdings.since(from).keySet());
+            this.member.work()
+                .soon(this.holdings.remembers(from) ? this.holdings.since(from).keySet() : this.holdings.keys());
         }
     }
 

@@ -314,7 +314,8 @@ final class LiveVoterSelector {
     /**
      * Return the non-voters that have requested a lease recently and so are certainly
      * reachable. Requests from before the last change of the voter set do not count,
-     * because that change may have just evicted their sender.
+     * because that change may have just evicted their sender. A member that could not
+     * vote yet is left out, because every lease would wait for its vote.
      */
     private List<MemberId> joiningMembers(VoterSet present) {
         Instant since = later(this.member.now().minus(this.times.percent(50)), this.voting.adoptedAt());
@@ -324,7 +325,7 @@ final class LiveVoterSelector {
             .stream()
             .map(Member::id)
             .filter((id) -> !present.hasVoter(id) && !this.notBefore.containsKey(id)
-                    && this.table.lastRenewal(id).isAfter(since))
+                    && this.table.lastRenewal(id).isAfter(since) && !this.table.awaitsArbiter(id))
             .toList();
     }
 

@@ -3,6 +3,7 @@ package io.processhub.internal.quorum;
 import java.time.Duration;
 import java.time.Instant;
 
+import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Term;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +11,16 @@ import org.jspecify.annotations.Nullable;
 final class Peer {
 
     final HoldingsCursor cursor = new HoldingsCursor();
+
+    final LatencyWarning latency;
+
+    /**
+     * The request whose response is timed. It is retained for longer than the requests
+     * whose votes count.
+     */
+    long timedSequence;
+
+    @Nullable Instant timedSentAt;
 
     /** Whether the voter's last response was a provisional vote. */
     boolean provisional;
@@ -37,5 +48,9 @@ final class Peer {
      * renewal period.
      */
     boolean repeated;
+
+    Peer(LocalMember member) {
+        this.latency = new LatencyWarning(member);
+    }
 
 }

@@ -54,7 +54,7 @@ public final class VoterCheck {
         return true;
     }
 
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return this.requestedAt != null;
     }
 

@@ -152,6 +152,11 @@ public abstract sealed class Voting permits PaxosVoting, ArbiterVoting {
         return null;
     }
 
+    /** Return whether this member has to read the arbiter's record before it can vote. */
+    boolean awaitsArbiter() {
+        return false;
+    }
+
     /** Return the addresses of the voters whose votes are taken for granted. */
     List<String> waived() {
         return List.of();

@@ -21,7 +21,8 @@ final class SimArbiter {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+    /** The round trips that open a connection. */
+    private static final int LOGIN_ROUND_TRIPS = 5;
 
     private final Scheduler scheduler;
 
@@ -54,6 +55,13 @@ final class SimArbiter {
     private Duration offset = Duration.ZERO;
 
     private boolean ignoresWrites;
+
+    private Duration latency = Duration.ZERO;
+
+    /** When each member's connections for reads and for writes are open. */
+    private final Map<SimNode, Instant> readers = new HashMap<>();
+
+    private final Map<SimNode, Instant> writers = new HashMap<>();
 
     SimArbiter(Scheduler scheduler, SimClock clock) {
         this.scheduler = scheduler;
@@ -102,11 +110,23 @@ final class SimArbiter {
                 : (now.isBefore(this.stalledUntil) && (this.stallsTouches || !question.touches()))
                         ? Duration.between(now, this.stalledUntil)
                         : this.slowCommits ? this.scheduler.millis(1000, 3000) : Duration.ZERO;
-        execute(node, question, commit, TIMEOUT, receiver);
+        execute(node, question, commit.plus(login(this.writers, node)), TIMEOUT, receiver);
+    }
+
+    /** Return how long a request waits for its connection. */
+    private Duration login(Map<SimNode, Instant> connections, SimNode node) {
+        Instant now = this.scheduler.now();
+        Instant open = connections.computeIfAbsent(node, (_) -> now.plus(this.latency.multipliedBy(LOGIN_ROUND_TRIPS)));
+        return open.isAfter(now) ? Duration.between(now, open) : Duration.ZERO;
+    }
+
+    /** Delay every response. A write takes two round trips, and a read takes one. */
+    void setLatency(Duration latency) {
+        this.latency = latency;
     }
 
     void read(SimNode node) {
-        execute(node, new Effect.CallArbiter(-1, null, Duration.ZERO), Duration.ZERO, READ_TIMEOUT,
+        execute(node, new Effect.CallArbiter(-1, null, Duration.ZERO), login(this.readers, node), TIMEOUT,
                 (response) -> node.signal(new CoordinatorInput.ArbiterRead(response.arbiterRecord())));
     }
 
@@ -114,7 +134,8 @@ final class SimArbiter {
             Consumer<CoordinatorInput.ArbiterResponse> receiver) {
         int slowest = (this.slow && !this.calm) ? 1200 : 20;
         Duration there = this.scheduler.millis(0, slowest).plus(commit);
-        Duration back = this.scheduler.millis(0, slowest);
+        Duration back = this.scheduler.millis(0, slowest)
+            .plus(this.latency.multipliedBy((question.number() < 0) ? 1 : 2));
         boolean[] answered = { false };
         Consumer<CoordinatorInput.ArbiterResponse> once = (response) -> {
             if (!answered[0]) {

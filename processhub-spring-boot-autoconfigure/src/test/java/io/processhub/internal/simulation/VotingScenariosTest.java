@@ -3,6 +3,7 @@ package io.processhub.internal.simulation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,7 @@ import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
 import io.processhub.support.Seeds;
+import io.processhub.support.SmallSizes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -297,6 +299,22 @@ class VotingScenariosTest {
             stage.advance(30_000);
             assertThat(stage.simulation().alive()).noneMatch((node) -> node.running().containsKey(key));
         });
+    }
+
+    @Test
+    void childrenStartPromptlyIfTheLogOfGrantsIsShorterThanTheirNumber() {
+        try (SmallSizes _ = SmallSizes.inJvm(Map.of("Holdings.MAX_CHANGES", 1))) {
+            ScenarioCluster stage = new ScenarioCluster(Seeds.one(), new MajorityQuorum(3, true));
+            Simulation simulation = stage.simulation();
+            simulation.setup().calmChildren();
+            simulation.client().start(stage.a(), RandomFaults.KEYS.stream().map(Simulation::spec).toList());
+            assertThat(stage.advanceUntil(2000,
+                    () -> simulation.alive()
+                        .stream()
+                        .mapToInt((node) -> node.active().size())
+                        .sum() == RandomFaults.KEYS.size()))
+                .isTrue();
+        }
     }
 
 }
