@@ -356,7 +356,8 @@ public final class HubBeans {
                             + " cannot have replicas.",
                     "Set processhub.redundancy.strategy to singularity, or assign the entity types to a separate hub with @HubProcess(hub = ...).");
         }
-        HazelcastStateStore map = new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId());
+        HazelcastStateStore map = new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId(),
+                mapTimeout());
         HubStores store = new HubStores(map);
         if (isDurable()) {
             List<String> durable = entityTypes.stream().filter(types::isDurable).toList();
@@ -377,16 +378,18 @@ public final class HubBeans {
                 clock(), types.names());
     }
 
+    /** An operation on a durable map includes a statement, and so has to outlast it. */
+    private Duration mapTimeout() {
+        return PropertyValidation.under(DurableDatabase.PREFIX, this.properties.durability()::registryTimeout);
+    }
+
     LocalHub hub() {
         HubSettings settings = effectiveSettings();
         SpringChildTypes types = get(SpringChildTypes.class);
         HubNode node = get(HubNode.class);
         return new LocalHub(settings, this.properties.cluster().weight(), this.properties.cluster().labels(),
                 ApplicationDescription.of(environment(), types, namesOf(ChildSource.class), get(StaticChildren.class)),
-                node.cluster(),
-                new HazelcastRegistryMap(node.hazelcast(), settings.hubId(),
-                        PropertyValidation.under(DurableDatabase.PREFIX,
-                                this.properties.durability()::registryTimeout)),
+                node.cluster(), new HazelcastRegistryMap(node.hazelcast(), settings.hubId(), mapTimeout()),
                 get(StateSettings.class), types, get(MapQuorum.class),
                 DatabaseArbitration.of(this.properties, settings, this.factory),
                 get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class)),

@@ -31,7 +31,8 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How long a row may stay unchanged before a starting member stops waiting for it.
+     * How long a row may stay unchanged before a starting member stops waiting for it, if
+     * the database is fast.
      */
     private static final Duration PROOF_OF_LIFE = Duration.ofMillis(2500);
 
@@ -163,20 +164,22 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
         // After a restore, the running members need an interval to write their rows
         // again.
         boolean restored = this.heartbeat.hasFoundStaleRows();
+        // A change takes one beat of the other member to write, and one of this to read.
+        Duration timeout = PROOF_OF_LIFE.plus(this.heartbeat.latency().multipliedBy(2));
         try {
             Polling.await(
                     () -> listening().anyMatch((peer) -> peer.alive() && !peer.row().entry().node().isEmpty())
-                            || !restored && listening().noneMatch(DatabaseDirectory::isUndecided),
-                    restored ? PROOF_OF_LIFE.plus(INTERVAL) : PROOF_OF_LIFE);
+                            || !restored && listening().noneMatch((peer) -> isUndecided(peer, timeout)),
+                    restored ? timeout.plus(INTERVAL) : timeout);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static boolean isUndecided(Peer peer) {
-        return !peer.alive() && peer.row().age().compareTo(PROOF_OF_LIFE) < 0
-                && Time.nanos() - peer.since() < PROOF_OF_LIFE.toNanos();
+    private static boolean isUndecided(Peer peer, Duration timeout) {
+        return !peer.alive() && peer.row().age().compareTo(timeout) < 0
+                && Time.nanos() - peer.since() < timeout.toNanos();
     }
 
     /** Record that this member has joined or formed a cluster. */

@@ -45,12 +45,6 @@ final class MemberPortProbe extends MembershipAdapter {
      */
     private static final int RESPONSE_MILLIS = 5_000;
 
-    /**
-     * The timeout for addresses that failed before. It allows for one retransmitted
-     * packet.
-     */
-    private static final int RETRY_MILLIS = 1_500;
-
     /** The numbers of peers whose TLS settings do and do not match this member's. */
     record Census(int matching, int mismatching) {
     }
@@ -138,8 +132,8 @@ final class MemberPortProbe extends MembershipAdapter {
         if (who == Peer.STRANGER || isNoMember(probe(address, CONNECT_MILLIS, this.responseMillis))) {
             log.warn(
                     "No member responds on port {} of {}. The port belongs to another program, to a paused member or to one that is waiting for matching TLS settings, or"
-                            + " the machine is unreachable. Continuing without that address.",
-                    address.getPort(), address.getHost());
+                            + " the machine is unreachable or takes longer than {} ms to respond. Continuing without that address.",
+                    address.getPort(), address.getHost(), CONNECT_MILLIS);
         }
     }
 
@@ -187,8 +181,10 @@ final class MemberPortProbe extends MembershipAdapter {
     }
 
     private ProbeResult probe(Address address) {
-        return this.unresponsive.contains(address) ? probe(address, RETRY_MILLIS, RETRY_MILLIS)
-                : probe(address, CONNECT_MILLIS, this.responseMillis);
+        // An address that has failed must not delay every search, but a response takes
+        // as long as a connection does.
+        return probe(address, CONNECT_MILLIS,
+                this.unresponsive.contains(address) ? CONNECT_MILLIS : this.responseMillis);
     }
 
     private ProbeResult probe(Address address, int connectMillis, int answerMillis) {

@@ -3,11 +3,11 @@ package io.processhub.internal.hazelcast;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 import com.hazelcast.core.HazelcastInstance;
@@ -33,8 +33,8 @@ final class TableHeartbeat implements AutoCloseable {
     private static final Logger log = EscapingLogger.of(TableHeartbeat.class);
 
     /**
-     * The number of intervals without a change after which a member no longer counts as
-     * alive.
+     * The number of beats without a change after which a member no longer counts as
+     * alive. A beat takes an interval and the time of its statements.
      */
     private static final int MISSED_BEATS = 3;
 
@@ -57,7 +57,7 @@ final class TableHeartbeat implements AutoCloseable {
     private final Map<String, Long> outsideSince = new HashMap<>();
 
     /** The members that have been in this member's cluster. */
-    private final Set<String> met = new HashSet<>();
+    private final Set<String> met = ConcurrentHashMap.newKeySet();
 
     private volatile Map<String, Peer> peers = Map.of();
 
@@ -65,11 +65,15 @@ final class TableHeartbeat implements AutoCloseable {
 
     private volatile boolean foundStale;
 
+    private volatile Duration latency = Duration.ZERO;
+
     /**
      * Another member's row, and the {@link Time#nanos()} at which this member first read
      * that version of it.
+     *
+     * @param period the nanoseconds since it first read the previous version, or 0
      */
-    record Peer(Row row, long since, boolean alive) {
+    record Peer(Row row, long since, boolean alive, long period) {
     }
 
     TableHeartbeat(MemberTable table, Duration interval) {
@@ -98,8 +102,10 @@ final class TableHeartbeat implements AutoCloseable {
             return;
         }
         this.written = true;
+        long begin = Time.nanos();
         this.table.write(new Entry(this.id, address, node, callOnly, certificates));
         read();
+        this.latency = Duration.ofNanos(Time.nanos() - begin);
         List<String> stale = peers().stream()
             .filter((peer) -> peer.row().age().abs().compareTo(STALE) > 0)
             .map((peer) -> peer.row().entry().id())
@@ -118,15 +124,21 @@ final class TableHeartbeat implements AutoCloseable {
             Peer before = this.peers.get(row.entry().id());
             found.put(row.entry().id(),
                     (before == null || before.row().seenAt() != row.seenAt())
-                            ? new Peer(row, Time.nanos(), before != null)
-                            : new Peer(row, before.since(), before.alive() && !isOverdue(before.since())));
+                            ? new Peer(row, Time.nanos(), before != null,
+                                    (before != null) ? Time.nanos() - before.since() : 0)
+                            : new Peer(row, before.since(), before.alive() && !isOverdue(before), before.period()));
         }
         found.remove(this.id);
         this.peers = found;
     }
 
-    private boolean isOverdue(long since) {
-        return Time.nanos() - since > MISSED_BEATS * this.interval.toNanos();
+    private boolean isOverdue(Peer peer) {
+        return Time.nanos() - peer.since() > MISSED_BEATS * Math.max(this.interval.toNanos(), peer.period());
+    }
+
+    /** Return how long the statements of this member's last beat took. */
+    Duration latency() {
+        return this.latency;
     }
 
     /**
@@ -146,7 +158,14 @@ final class TableHeartbeat implements AutoCloseable {
      * Return the addresses of the workers that have kept running outside a cluster for
      * the given time.
      */
-    synchronized List<String> outsiders(HazelcastInstance hazelcast, Duration grace) {
+    List<String> outsiders(HazelcastInstance hazelcast, Duration grace) {
+        // Health checks must not wait for a beat, which holds this object's lock.
+        synchronized (this.outsideSince) {
+            return findOutsiders(hazelcast, grace);
+        }
+    }
+
+    private List<String> findOutsiders(HazelcastInstance hazelcast, Duration grace) {
         Set<String> nodes = hazelcast.getCluster()
             .getMembers()
             .stream()
@@ -177,7 +196,7 @@ final class TableHeartbeat implements AutoCloseable {
      * Return whether the worker at an address has been in this member's cluster, so that
      * its settings cannot be why it is outside.
      */
-    synchronized boolean hasMet(String address) {
+    boolean hasMet(String address) {
         return peers().stream()
             .filter(Peer::alive)
             .map((peer) -> peer.row().entry())

@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast.bridge;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,13 +9,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
+import com.hazelcast.core.EntryView;
+import com.hazelcast.internal.partition.IPartition;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.EntryProcessor;
 import com.hazelcast.map.IMap;
 import com.hazelcast.map.impl.MapEntries;
 import com.hazelcast.map.impl.MapService;
+import com.hazelcast.map.impl.operation.GetEntryViewOperation;
 import com.hazelcast.map.impl.proxy.MapProxyImpl;
 import com.hazelcast.spi.impl.NodeEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs Hazelcast entry processors without blocking. Every callback on a Hazelcast future
@@ -56,6 +61,34 @@ public final class MapOperations {
                     new StateBatch(map.getName(), batch.keySet(), processor.apply(List.copyOf(batch.values()))),
                     results);
         }).toArray(CompletableFuture[]::new));
+    }
+
+    /**
+     * Read a key on each member that holds a synchronous backup of it. Nothing is loaded
+     * from a map store.
+     * @return a future for each backup, with {@code null} if it lacks the key
+     */
+    public static <V> List<CompletableFuture<@Nullable V>> readBackups(IMap<?, V> map, Object key) {
+        MapProxyImpl<?, ?> proxy = (MapProxyImpl<?, ?>) map;
+        NodeEngine node = proxy.getNodeEngine();
+        Data data = node.toData(key);
+        IPartition partition = node.getPartitionService()
+            .getPartition(node.getPartitionService().getPartitionId(data), false);
+        List<CompletableFuture<@Nullable V>> values = new ArrayList<>();
+        for (int replica = 1; replica <= node.getConfig().findMapConfig(map.getName()).getBackupCount(); replica++) {
+            if (partition.getReplicaAddress(replica) != null) {
+                values.add(node.getOperationService()
+                    .createInvocationBuilder(MapService.SERVICE_NAME, new GetEntryViewOperation(map.getName(), data),
+                            partition.getPartitionId())
+                    .setAsync()
+                    .setReplicaIndex(replica)
+                    .setTryCount(1)
+                    .<@Nullable EntryView<?, ?>>invoke()
+                    .<@Nullable V>thenApplyAsync((entry) -> (entry != null) ? node.<V>toObject(entry.getValue()) : null,
+                            Thread::startVirtualThread));
+            }
+        }
+        return values;
     }
 
     private static <K, R> CompletableFuture<Void> invoke(NodeEngine node, int partition, boolean strict,

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,8 @@ final class DeliveryQueue {
     private static final Duration ROUTINE_GAP = Duration.ofMillis(600);
 
     private final Map<Class<?>, Long> routineSentAt = new ConcurrentHashMap<>();
+
+    private final LogThrottle drops = new LogThrottle(log);
 
     private final String node;
 
@@ -130,9 +133,11 @@ final class DeliveryQueue {
 
     private void enqueue(List<Parcel> parcels) {
         synchronized (this.waiting) {
-            if (this.waiting.size() >= MAX_QUEUED) {
-                log.debug("Dropped {} messages to node {}: {} are already queued.", parcels.size(), this.node,
-                        this.waiting.size());
+            if (this.waiting.size() >= MAX_QUEUED && !parcels.isEmpty()) {
+                this.drops.warn(this.node,
+                        "Dropped {} messages to node {}, because the limit of {} waiting messages is reached. That"
+                                + " member or the network is too slow. The calls among them time out.",
+                        parcels.size(), this.node, MAX_QUEUED);
                 return;
             }
             if (awaitsReceipt()) {

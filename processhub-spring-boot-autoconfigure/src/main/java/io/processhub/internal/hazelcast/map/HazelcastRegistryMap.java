@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
@@ -40,6 +42,9 @@ public final class HazelcastRegistryMap implements RegistryMap {
     private final String name;
 
     private final Duration timeLimit;
+
+    /** The number of the latest scan, and the lock of the running one. */
+    private final AtomicLong scans = new AtomicLong();
 
     public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId) {
         this(hazelcast, hubId, DEFAULT_TIMEOUT);
@@ -81,9 +86,16 @@ public final class HazelcastRegistryMap implements RegistryMap {
     @Override
     public CompletionStage<CoordinatorInput.Scanned> scan(RegistryView view, Instant expiredBefore,
             Set<String> others) {
-        return CompletableFuture.supplyAsync(
-                () -> new RegistryScan(view, expiredBefore.toEpochMilli()).of(this.hazelcast, this.name, others),
-                Thread.ofVirtual().name(this.name + "-scan")::start);
+        long number = this.scans.incrementAndGet();
+        return CompletableFuture.supplyAsync(() -> {
+            // Scans that overlap would add load to a database that is already slow.
+            synchronized (this.scans) {
+                if (number != this.scans.get()) {
+                    throw new CancellationException("a later scan has replaced this one");
+                }
+                return new RegistryScan(view, expiredBefore.toEpochMilli()).of(this.hazelcast, this.name, others);
+            }
+        }, Thread.ofVirtual().name(this.name + "-scan")::start);
     }
 
 }

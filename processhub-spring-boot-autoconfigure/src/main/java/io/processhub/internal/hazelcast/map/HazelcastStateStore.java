@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
@@ -41,6 +42,9 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
      * connection.
      */
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The write and the check of its backups each get half of the map's timeout. */
+    private static final Duration BACKUP_TIMEOUT = HazelcastRegistryMap.DEFAULT_TIMEOUT.dividedBy(2);
 
     private final HazelcastInstance hazelcast;
 
@@ -197,35 +201,43 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
             this.window.enter(commands.stream().mapToInt(StateCommand::size).sum(),
                     () -> this.map.holdersOf(commands.getFirst().key()), answer);
             if (!answer.isDone()) {
-                this.map.apply(commands, strict)
-                    .whenComplete((states, failure) -> pass(states, handleMissedBackup(commands, failure), answer));
+                this.map.apply(commands, strict).whenComplete((states, failure) -> {
+                    if (failure == null) {
+                        answer.complete(states);
+                    }
+                    else if (lacksAcknowledgment(failure)) {
+                        Thread.startVirtualThread(() -> checkBackups(commands, answer));
+                    }
+                    else {
+                        answer.completeExceptionally(failure);
+                    }
+                });
             }
         });
         return answer;
     }
 
     /**
-     * Repair the backup if it did not acknowledge a write. The writer retries under a new
-     * version, because the same one would change nothing in the map and so succeed
-     * without reaching the backup.
+     * Hazelcast waits only briefly for an acknowledgment, so on a slow network ask the
+     * backups whether the writes have arrived. If not, repair them. The writer then
+     * retries under a new version, because the same one would change nothing in the map
+     * and so succeed without reaching the backup.
      */
-    private @Nullable Throwable handleMissedBackup(List<StateCommand> commands, @Nullable Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof IndeterminateOperationStateException) {
-                this.map.repairBackups(commands.stream().map(StateCommand::key).toList());
-                return new TimeoutException("the backup member did not acknowledge the write");
-            }
-        }
-        return failure;
-    }
-
-    private static <T> void pass(@Nullable T value, @Nullable Throwable failure, CompletableFuture<T> to) {
-        if (failure != null) {
-            to.completeExceptionally(failure);
+    private void checkBackups(List<StateCommand> commands, CompletableFuture<Map<ChildKey, StateCopy>> answer) {
+        Map<ChildKey, StateCopy> found = this.map.findInBackups(commands, BACKUP_TIMEOUT);
+        if (found != null) {
+            answer.complete(found);
         }
         else {
-            to.complete(value);
+            this.map.repairBackups(commands.stream().map(StateCommand::key).toList());
+            answer.completeExceptionally(new TimeoutException("the backup member did not acknowledge the write, or"
+                    + " takes longer than " + BACKUP_TIMEOUT.toSeconds() + " s to respond"));
         }
+    }
+
+    private static boolean lacksAcknowledgment(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+            .anyMatch(IndeterminateOperationStateException.class::isInstance);
     }
 
 }

@@ -1,10 +1,14 @@
 package io.processhub.internal.hazelcast.map;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
@@ -14,10 +18,12 @@ import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.internal.hazelcast.bridge.MapOperations;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -29,6 +35,12 @@ import org.slf4j.Logger;
 final class RegistryScan {
 
     private static final Logger log = EscapingLogger.of(RegistryScan.class);
+
+    /**
+     * The first read of a bucket queries the database. Hazelcast has 16 threads for that,
+     * and starts and stops need some of them.
+     */
+    private static final Size CONCURRENT_READS = Size.of("RegistryScan.CONCURRENT_READS", 12);
 
     private final RegistryView view;
 
@@ -52,41 +64,51 @@ final class RegistryScan {
         this.view.forEach(
                 (row) -> viewed.computeIfAbsent(RegistryBucket.of(row.key()), (bucket) -> new ArrayList<>()).add(row));
         IMap<Integer, RegistryBucket> map = hazelcast.getMap(mapName);
+        Queue<Runnable> pending = new ArrayDeque<>();
         for (int number = 0; number < RegistryBucket.COUNT; number++) {
             Member owner = partitions.getPartition(number).getOwner();
             if (self.equals(owner) || owner != null && others.contains(owner.getUuid().toString())) {
-                scanBucket(map, number, viewed.getOrDefault(number, List.of()));
+                pending.add(request(map, number, viewed.getOrDefault(number, List.of())));
+            }
+            if (pending.size() == CONCURRENT_READS.get()) {
+                pending.remove().run();
             }
         }
+        pending.forEach(Runnable::run);
         return new CoordinatorInput.Scanned(this.newer, this.behind, this.expired);
     }
 
     /**
-     * Compare one {@link RegistryBucket} with the view. If it cannot be loaded from the
-     * database, skip it until the next scan.
+     * Request a {@link RegistryBucket}, unless it matches the view, as it usually does.
+     * @return awaits the response and compares it with the view
      */
-    private void scanBucket(IMap<Integer, RegistryBucket> map, int number, List<ChildRecord> viewed) {
-        try {
-            RegistryBucket different = different(map, number, viewed);
-            if (different != null) {
-                compare(different, viewed);
+    private Runnable request(IMap<Integer, RegistryBucket> map, int number, List<ChildRecord> viewed) {
+        CompletableFuture<@Nullable RegistryBucket> response = MapOperations
+            .<@Nullable RegistryBucket>submit(map, number, new ReadIfDifferent(RegistryView.digest(viewed)))
+            .toCompletableFuture();
+        return () -> {
+            try {
+                RegistryBucket different = await(response, map, number);
+                if (different != null) {
+                    compare(different, viewed);
+                }
             }
-        }
-        catch (StoreRefusal ex) {
-            log.debug("Failed to load registry bucket {}: {}", number, ex.getMessage());
-        }
+            catch (StoreRefusal ex) {
+                // The next scan tries again.
+                log.debug("Failed to load registry bucket {}: {}", number, ex.getMessage());
+            }
+        };
     }
 
-    /**
-     * Fetch a bucket from the map, or return {@code null} if it matches the view, as it
-     * usually does.
-     */
-    private static @Nullable RegistryBucket different(IMap<Integer, RegistryBucket> map, int number,
-            List<ChildRecord> viewed) {
+    private static @Nullable RegistryBucket await(CompletableFuture<@Nullable RegistryBucket> response,
+            IMap<Integer, RegistryBucket> map, int number) {
         try {
-            return map.executeOnKey(number, new ReadIfDifferent(RegistryView.digest(viewed)));
+            return response.join();
         }
-        catch (SplitBrainProtectionException ex) {
+        catch (CompletionException ex) {
+            if (!(ex.getCause() instanceof SplitBrainProtectionException)) {
+                throw (ex.getCause() instanceof StoreRefusal refusal) ? refusal : ex;
+            }
             // Without quorum, Hazelcast rejects entry processors but allows plain reads,
             // so fetch the whole bucket.
             RegistryBucket bucket = map.get(number);

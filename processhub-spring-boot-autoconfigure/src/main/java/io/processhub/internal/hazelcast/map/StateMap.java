@@ -1,8 +1,11 @@
 package io.processhub.internal.hazelcast.map;
 
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +14,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -32,6 +38,7 @@ import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateCommand;
 import io.processhub.internal.store.StateCopy;
 import io.processhub.internal.store.StateQueue;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.StoredState;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +79,45 @@ final class StateMap implements EntityCatalog {
             // only when the returned stage completes.
             return CompletableFuture.failedFuture(ex);
         }
+    }
+
+    /**
+     * Check whether writes whose acknowledgment is overdue have reached all backups.
+     * Blocks.
+     * @return each write's response, or {@code null} unless all of them have
+     */
+    @Nullable Map<ChildKey, StateCopy> findInBackups(List<StateCommand> writes, Duration timeout) {
+        long end = Time.after(timeout);
+        try {
+            IMap<StateKey, StateEntry> map = this.hazelcast.getMap(this.name);
+            Map<StateCommand, List<CompletableFuture<@Nullable StateEntry>>> reads = new IdentityHashMap<>();
+            writes.forEach((write) -> reads.put(write, MapOperations.readBackups(map, new StateKey(write.key()))));
+            Map<ChildKey, StateCopy> responses = new HashMap<>();
+            for (StateCommand write : writes) {
+                for (CompletableFuture<@Nullable StateEntry> read : Objects.requireNonNull(reads.get(write))) {
+                    StateEntry entry = read.get(end - Time.nanos(), TimeUnit.NANOSECONDS);
+                    if (entry == null || !isResultOf(write, entry.copy())) {
+                        return null;
+                    }
+                    responses.put(write.key(), entry.copy().responseTo(write, null));
+                }
+            }
+            return (responses.size() == writes.size()) ? responses : null;
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+            return null;
+        }
+        catch (ExecutionException | TimeoutException | RuntimeException ex) {
+            // The caller reports that the write was not acknowledged.
+            return null;
+        }
+    }
+
+    private static boolean isResultOf(StateCommand write, StateCopy copy) {
+        return write instanceof StateCommand.Save save && copy.startId() == save.state().startId()
+                && copy.epoch() == save.state().epoch() && copy.version() == save.state().version()
+                && Arrays.equals(copy.bytes(), save.state().bytes());
     }
 
     /**

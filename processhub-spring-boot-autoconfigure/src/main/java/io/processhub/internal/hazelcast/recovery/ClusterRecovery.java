@@ -103,7 +103,8 @@ public final class ClusterRecovery {
         Contacts contacts = new Contacts(node);
         LinkRepair links = new LinkRepair(node, contacts, this.heartbeatInterval);
         Runnable removals = isCallOnly(hazelcast.getCluster().getLocalMember())
-                ? new CallOnlyDeference(node, contacts, this.heartbeatInterval) : new RemovalRelay(node);
+                ? new CallOnlyDeference(node, contacts, this.heartbeatInterval)
+                : new RemovalRelay(node, contacts, this.heartbeatInterval);
         // Hazelcast's locks can block these jobs, and the hubs may share its member.
         Scheduler scheduler = new Scheduler("processhub-contacts");
         Job search = Job.onDemand(MergeSearch.INTERVAL, "search for the cluster", () -> {

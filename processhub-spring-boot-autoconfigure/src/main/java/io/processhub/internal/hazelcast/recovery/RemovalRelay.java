@@ -22,12 +22,22 @@ final class RemovalRelay implements Runnable {
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(200);
 
+    /** Limits the wait for a member that keeps sending but does not respond. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
+
     private final MemberNode node;
+
+    private final Contacts contacts;
+
+    /** A member that runs is not silent for this long, however slow the network is. */
+    private final Duration overdue;
 
     private final Set<Member> reported = new HashSet<>();
 
-    RemovalRelay(MemberNode node) {
+    RemovalRelay(MemberNode node, Contacts contacts, Duration heartbeatInterval) {
         this.node = node;
+        this.contacts = contacts;
+        this.overdue = heartbeatInterval.plus(RESPONSE_TIMEOUT);
     }
 
     @Override
@@ -63,6 +73,7 @@ final class RemovalRelay implements Runnable {
         responses.keySet().removeIf((caller) -> !needsAll && !caller.equals(master));
         try {
             Polling.await(() -> responses.values().stream().allMatch(CompletableFuture::isDone), RESPONSE_TIMEOUT);
+            Polling.await(() -> haveRespondedOrAreSilent(responses), MAX_WAIT);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
@@ -72,6 +83,14 @@ final class RemovalRelay implements Runnable {
                 ClusterRecovery.expel(this.node, caller, "it delays the removal of " + failed.getAddress());
             }
         });
+    }
+
+    private boolean haveRespondedOrAreSilent(Map<Member, CompletableFuture<?>> responses) {
+        this.contacts.update();
+        return responses.entrySet()
+            .stream()
+            .allMatch((response) -> response.getValue().isDone()
+                    || this.contacts.isSilentFor(response.getKey(), this.overdue));
     }
 
 }

@@ -6,7 +6,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -40,6 +42,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 /** Tests a database-backed registry map on real members. */
 @NullUnmarked
@@ -71,6 +74,8 @@ class DurableRegistryMapClusterTest {
 
         volatile boolean down;
 
+        volatile CompletableFuture<Void> responds = CompletableFuture.completedFuture(null);
+
         private final RegistryStore store;
 
         RecordingStore(RegistryStore store) {
@@ -87,6 +92,7 @@ class DurableRegistryMapClusterTest {
         public List<ChildRecord> load(int bucket) {
             requireUp();
             this.loads.add(bucket);
+            this.responds.join();
             return this.store.load(bucket);
         }
 
@@ -275,6 +281,21 @@ class DurableRegistryMapClusterTest {
         ChildRecord updated = refused.records().get(1);
         assertThat(updated).isNotNull();
         assertThat(updated.claims().getFirst().incarnation()).isEqualTo(2);
+    }
+
+    @Test
+    void firstScanLoadsBucketsConcurrently() {
+        CompletableFuture<Void> database = new CompletableFuture<>();
+        this.store.responds = database;
+        try {
+            CompletionStage<?> scan = this.map.scan(new RegistryView(), Instant.EPOCH, Set.of());
+            await().until(() -> this.store.loads.size() > 1);
+            database.complete(null);
+            assertThat(scan).succeedsWithin(TestApplications.LONG);
+        }
+        finally {
+            database.complete(null);
+        }
     }
 
 }

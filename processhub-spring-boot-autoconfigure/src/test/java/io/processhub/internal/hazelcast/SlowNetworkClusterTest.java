@@ -1,0 +1,77 @@
+package io.processhub.internal.hazelcast;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+
+import com.hazelcast.cluster.Member;
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import io.processhub.ChildKey;
+import io.processhub.hazelcast.HazelcastConfigs;
+import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
+import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.store.StateClaim;
+import io.processhub.support.HazelcastMembers;
+import io.processhub.support.NetworkDelay;
+import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Tests Hazelcast members whose packets are all late. */
+@Tag("extended")
+class SlowNetworkClusterTest {
+
+    @Test
+    void writeIsConfirmedAlthoughItsBackupAcknowledgesLate() {
+        try (HazelcastMembers members = new HazelcastMembers(2); NetworkDelay network = new NetworkDelay()) {
+            HazelcastStateStore store = new HazelcastStateStore(members.get(0), "hub", TestApplications.LONG);
+            List<StateClaim> claims = IntStream.range(0, 10)
+                .mapToObj((i) -> new StateClaim(ChildKey.of("child-" + i), 7, 100))
+                .toList();
+            claims.forEach((claim) -> TestApplications.get(store.open(claim)));
+            network.setRoundTrip(Duration.ofSeconds(2));
+
+            assertThat(claims.stream().map((claim) -> store.confirm(claim, 1, new byte[] { 42 })).toList())
+                .allSatisfy((write) -> assertThat(TestApplications.get(write).version()).isOne());
+        }
+    }
+
+    @Test
+    void callOnlyMasterThatRespondsLateIsNotRemovedWithAFailedWorker() {
+        try (HazelcastMembers members = new HazelcastMembers(0); NetworkDelay network = new NetworkDelay()) {
+            Config callOnly = HazelcastConfigs.of(members.settings);
+            HazelcastCluster.makeCallOnly(callOnly);
+            HazelcastInstance caller = members.start(callOnly);
+            HazelcastInstance survivor = members.start();
+            HazelcastInstance failing = members.start();
+            Member failed = failing.getCluster().getLocalMember();
+            await()
+                .until(() -> members.all().stream().allMatch((member) -> member.getCluster().getMembers().size() == 3));
+            Queue<Member> removed = new ConcurrentLinkedQueue<>();
+            survivor.getCluster().addMembershipListener(new MembershipAdapter() {
+
+                @Override
+                public void memberRemoved(MembershipEvent event) {
+                    removed.add(event.getMember());
+                }
+
+            });
+            network.setRoundTrip(Duration.ofSeconds(1));
+
+            failing.getLifecycleService().terminate();
+
+            await().until(() -> removed.contains(failed));
+            assertThat(survivor.getCluster().getMembers()).contains(caller.getCluster().getLocalMember());
+            assertThat(removed).containsExactly(failed);
+        }
+    }
+
+}

@@ -1,0 +1,55 @@
+package io.processhub.internal.hazelcast;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.time.Time;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class TableHeartbeatTest {
+
+    /** A table with the row of one other member. */
+    private static final class OtherMember implements MemberTable {
+
+        private long beats;
+
+        @Override
+        public void write(Entry entry) {
+        }
+
+        @Override
+        public List<Row> read() {
+            return List.of(new Row(new Entry("other", "127.0.0.1:5701", "node", false, ""), this.beats, Duration.ZERO));
+        }
+
+        @Override
+        public void delete(List<String> ids) {
+        }
+
+    }
+
+    @Test
+    void memberWithASlowDatabaseStaysAliveBetweenItsBeatsButNotAfterTheLast() {
+        OtherMember table = new OtherMember();
+        try (TableHeartbeat heartbeat = new TableHeartbeat(table, Duration.ofSeconds(1))) {
+            heartbeat.read();
+            for (int i = 0; i < 3; i++) {
+                boolean alive = isAliveAfter(5, heartbeat);
+                assertThat(alive).isEqualTo(i > 0);
+                table.beats++;
+                heartbeat.read();
+            }
+            assertThat(isAliveAfter(60, heartbeat)).isFalse();
+        }
+    }
+
+    private static boolean isAliveAfter(int seconds, TableHeartbeat heartbeat) {
+        Time.advance(Duration.ofSeconds(seconds));
+        heartbeat.read();
+        return heartbeat.peers().iterator().next().alive();
+    }
+
+}
