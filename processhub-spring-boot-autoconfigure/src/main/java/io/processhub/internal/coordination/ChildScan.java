@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -19,6 +20,12 @@ import io.processhub.internal.registry.RegistryView;
  * updates may have been missed.
  */
 final class ChildScan {
+
+    private static final String LOCAL_CHILDREN = "local children";
+
+    private static final String RECORDS = "records";
+
+    private static final String GRANTS = "grants";
 
     private final LocalMember member;
 
@@ -63,7 +70,9 @@ final class ChildScan {
      * based on load: load changes constantly and must not cause migrations by itself.
      */
     void scanPeriodically() {
-        queueChildren(!this.strategies.usesLoad());
+        if (Stream.of(LOCAL_CHILDREN, RECORDS, GRANTS).noneMatch(this.member.sweeps()::isRunning)) {
+            queueChildren(!this.strategies.usesLoad());
+        }
     }
 
     /**
@@ -73,13 +82,13 @@ final class ChildScan {
     private void queueChildren(boolean placements) {
         this.invalidating |= placements;
         Sweeps sweeps = this.member.sweeps();
-        sweeps.begin("local children", this.children.keys().iterator(),
+        sweeps.begin(LOCAL_CHILDREN, this.children.keys().iterator(),
                 this.invalidating ? this.children::reconsider : this.member.work()::soon,
                 () -> this.invalidating = false);
         // Sort for a deterministic order.
         SortedSet<ChildKey> orphaned = new TreeSet<>();
         SortedSet<ChildKey> foreign = new TreeSet<>();
-        sweeps.begin("records", this.view.iterator(), (row) -> {
+        sweeps.begin(RECORDS, this.view.iterator(), (row) -> {
             if (isOrphaned(row)) {
                 orphaned.add(row.key());
             }
@@ -93,7 +102,7 @@ final class ChildScan {
         // Also queue the children that the voters reserve for this member, so that unused
         // reservations are released. One left over from an abandoned takeover would keep
         // another member from running the child, and the registry does not show it.
-        sweeps.begin("grants", this.lease.heldChildren().iterator(), this.member.work()::soon, () -> {
+        sweeps.begin(GRANTS, this.lease.heldChildren().iterator(), this.member.work()::soon, () -> {
         });
     }
 

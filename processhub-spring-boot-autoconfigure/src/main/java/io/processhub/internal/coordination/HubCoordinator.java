@@ -277,7 +277,7 @@ public final class HubCoordinator {
             begin.run();
         }
         else {
-            this.parts.registry.freshReads().read(List.of(move.key()), begin);
+            this.parts.registry.freshReads().read(List.of(move.key()), MoveRequests.TIMEOUT, begin);
         }
     }
 

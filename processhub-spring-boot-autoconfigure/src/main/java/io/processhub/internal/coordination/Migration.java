@@ -166,7 +166,7 @@ final class Migration {
     /** Begin as many moves as the strategy allows and the targets can accept. */
     void round() {
         this.work.round();
-        this.limits.beginMoves();
+        this.limits.beginMoves(this.voters.isWaiting());
         boolean mayBegin = this.member.isDraining() || !this.moves.waitsForPartitions(this.member.now());
         if (!mayBegin || this.moves.waiting() == 0) {
             this.voters.cancel();

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MoveRequests {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final String PAUSED = "the child is paused; resume it first";
 

@@ -2,9 +2,12 @@ package io.processhub.internal.coordination;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.SequencedMap;
 
+import io.processhub.Member;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 
@@ -26,6 +29,9 @@ final class PermitIssuer {
     /** The latest request of each node that waits, in the order of their turns. */
     private final SequencedMap<String, Message.StartPermitRequest> requests = new LinkedHashMap<>();
 
+    /** The permits that each node received last. */
+    private final Map<String, Message.StartPermits> issued = new HashMap<>();
+
     private boolean scheduled;
 
     /**
@@ -38,6 +44,13 @@ final class PermitIssuer {
     }
 
     void receive(Message.StartPermitRequest request) {
+        Message.StartPermits last = this.issued.get(request.replyTo());
+        if (last != null && last.request() == request.request()) {
+            // On a slow network, the response is still in flight. The node accepts only
+            // one, so new permits would be lost to the other members.
+            this.member.send(request.replyTo(), last);
+            return;
+        }
         if (this.requests.put(request.replyTo(), request) != null) {
             // Confirm a repeated request, so that its children do not count as stalled.
             respond(request, 0);
@@ -45,6 +58,10 @@ final class PermitIssuer {
         if (!this.scheduled) {
             issue();
         }
+    }
+
+    void membersChanged() {
+        this.issued.keySet().retainAll(this.member.membership().members().stream().map(Member::node).toList());
     }
 
     /** Issue no further permits. */
@@ -71,7 +88,11 @@ final class PermitIssuer {
     }
 
     private void respond(Message.StartPermitRequest request, int permits) {
-        this.member.send(request.replyTo(), new Message.StartPermits(request.request(), request.type(), permits));
+        Message.StartPermits response = new Message.StartPermits(request.request(), request.type(), permits);
+        if (permits > 0) {
+            this.issued.put(request.replyTo(), response);
+        }
+        this.member.send(request.replyTo(), response);
     }
 
 }

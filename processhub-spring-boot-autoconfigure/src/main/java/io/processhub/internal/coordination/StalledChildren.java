@@ -41,6 +41,8 @@ final class StalledChildren {
 
     private static final int MAX_NAMED = 20;
 
+    private static final String SWEEP = "stalls";
+
     private final LocalMember member;
 
     private final LocalChildren children;
@@ -98,10 +100,13 @@ final class StalledChildren {
 
     private void check() {
         begin();
+        if (this.member.sweeps().isRunning(SWEEP)) {
+            return;
+        }
         Instant now = this.member.now();
         Map<ChildKey, Stall> current = new TreeMap<>();
         Map<ChildKey, StallStep> overdue = new TreeMap<>();
-        this.member.sweeps().begin("stalls", this.registry.view().iterator(), (row) -> {
+        this.member.sweeps().begin(SWEEP, this.registry.view().iterator(), (row) -> {
             StallStep step = step(row);
             if (step != null) {
                 Stall stall = this.stalls.getOrDefault(row.key(), new Stall(now));

@@ -40,7 +40,7 @@ final class StartLimits {
     /** The interval at which an open request is repeated. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
-    /** How long a permit is available to moves, which may have to wait for the voters. */
+    /** How long a permit is available to moves, unless they wait for the voters. */
     private static final Duration SPARE_TIME = Duration.ofMillis(250);
 
     /** How long the permit of a move is valid on its target. */
@@ -149,6 +149,9 @@ final class StartLimits {
         if (issues && limit.issuer == null) {
             limit.issuer = new PermitIssuer(this.member, interval);
         }
+        else if (limit.issuer != null) {
+            limit.issuer.membersChanged();
+        }
         limit.interval = interval;
         limit.issuerNode = issuer.node();
     }
@@ -200,9 +203,15 @@ final class StartLimits {
 
     /**
      * Begin a round of moves, in which {@link #admitsMove} counts the waiting ones again.
+     * @param awaitedVoters whether the previous round had to wait for the voters
      */
-    void beginMoves() {
-        this.limits.values().forEach((limit) -> limit.moves = 0);
+    void beginMoves(boolean awaitedVoters) {
+        for (Limit limit : this.limits.values()) {
+            limit.moves = 0;
+            if (!awaitedVoters && this.member.hasElapsed(SPARE_TIME, limit.respondedAt)) {
+                limit.spare = 0;
+            }
+        }
     }
 
     /**
@@ -215,8 +224,7 @@ final class StartLimits {
         if (limit == null || !this.member.now().isBefore(this.pacesMovesUntil)) {
             return true;
         }
-        if (limit.spare == 0 || this.member.hasElapsed(SPARE_TIME, limit.respondedAt)) {
-            limit.spare = 0;
+        if (limit.spare == 0) {
             limit.moves = Math.min(limit.moves + 1, room);
             return false;
         }

@@ -48,7 +48,8 @@ final class StartRequestHandler {
 
     private static final Duration SYNC_POLL = Duration.ofMillis(50);
 
-    private static final int TIMEOUT_SECONDS = 30;
+    /** How long a request is kept at least, and at most while this member drains. */
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
 
     private static final Duration BEAN_CREATION_TIMEOUT = Duration.ofMinutes(10);
 
@@ -93,7 +94,9 @@ final class StartRequestHandler {
 
         private final ChildSpec spec;
 
-        private final Instant deadline;
+        private final Instant receivedAt;
+
+        private final Duration timeout;
 
         /**
          * Until when the response waits for the child to run, although the caller does
@@ -125,7 +128,9 @@ final class StartRequestHandler {
             this.replyTo = from.replyTo();
             this.request = from.request();
             this.spec = spec;
-            this.deadline = now.plusSeconds(TIMEOUT_SECONDS);
+            this.receivedAt = now;
+            Duration minimum = MIN_TIMEOUT.plus(from.awaitBuilt() ? BEAN_CREATION_TIMEOUT : Duration.ZERO);
+            this.timeout = Duration.ofMillis(Math.max(minimum.toMillis(), from.timeoutMillis()));
             this.pacedUntil = now.plusMillis(from.paceMillis());
             this.awaitBuilt = from.awaitBuilt();
             this.unlessStopped = from.unlessStopped();
@@ -208,7 +213,7 @@ final class StartRequestHandler {
         boolean responded = false;
         while (waiting != null && !waiting.isEmpty()) {
             Order order = waiting.element();
-            if (isExpired(order) || tryRespond(order, row)) {
+            if (expire(order) || tryRespond(order, row)) {
                 waiting.remove();
                 responded = true;
             }
@@ -270,14 +275,17 @@ final class StartRequestHandler {
     }
 
     /**
-     * Return whether a request has expired. A request that waits for the bean to be
-     * created gets {@link #BEAN_CREATION_TIMEOUT} in addition, unless this member is
-     * draining.
+     * Fail a request if it has expired, and return whether it has. Its caller may still
+     * be waiting, if this member drains or other responses have restarted the timeout.
      */
-    private boolean isExpired(Order order) {
-        boolean patient = order.awaitBuilt && !this.member.isDraining();
-        return order.unbuilt == null
-                && order.deadline.plus(patient ? BEAN_CREATION_TIMEOUT : Duration.ZERO).isBefore(this.member.now());
+    private boolean expire(Order order) {
+        boolean expired = order.unbuilt == null
+                && order.receivedAt.plus(this.member.isDraining() ? MIN_TIMEOUT : order.timeout)
+                    .isBefore(this.member.now());
+        if (expired) {
+            fail(order, new ChildError.TimedOut(order.spec.key(), this.member.self().value()));
+        }
+        return expired;
     }
 
     private boolean tryRespond(Order order, @Nullable ChildRecord row) {

@@ -70,7 +70,7 @@ final class StartRequests {
             decide(call);
         }
         else {
-            this.registry.freshReads().read(existing, () -> decide(call));
+            this.registry.freshReads().read(existing, call.timeout(), () -> decide(call));
         }
     }
 
@@ -179,8 +179,10 @@ final class StartRequests {
 
     private void send(PendingStart start, Member owner, List<ChildSpec> specs) {
         for (List<ChildSpec> chunk : Outbox.chunks(specs)) {
-            this.member.send(owner.node(), new Message.StartChildren(this.member.node(), start.call().request(), chunk,
-                    0, start.call().awaitBuilt(), start.call().unlessStopped(), start.paceMillis()));
+            this.member.send(owner.node(),
+                    new Message.StartChildren(this.member.node(), start.call().request(), chunk, 0,
+                            start.call().awaitBuilt(), start.call().unlessStopped(), start.paceMillis(),
+                            start.call().timeout().toMillis()));
         }
     }
 

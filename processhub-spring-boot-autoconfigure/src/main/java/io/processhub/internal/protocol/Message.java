@@ -68,22 +68,23 @@ public sealed interface Message
      * @param unlessStopped whether children that were stopped remain stopped
      * @param paceMillis how long the response may wait for a child to run, which paces a
      * bulk start
+     * @param timeoutMillis how long the caller waits, or 0 if its version does not say
      */
     record StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops, boolean awaitBuilt,
-            boolean unlessStopped, long paceMillis) implements Message {
+            boolean unlessStopped, long paceMillis, long timeoutMillis) implements Message {
 
         public StartChildren {
             specs = List.copyOf(specs);
         }
 
         public StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops) {
-            this(replyTo, request, specs, hops, false, false, 0);
+            this(replyTo, request, specs, hops, false, false, 0, 0);
         }
 
         /** Return a copy of this request for forwarding some of its children. */
         public StartChildren passedOn(List<ChildSpec> some) {
             return new StartChildren(this.replyTo, this.request, some, this.hops + 1, this.awaitBuilt,
-                    this.unlessStopped, this.paceMillis);
+                    this.unlessStopped, this.paceMillis, this.timeoutMillis);
         }
     }
 

@@ -56,6 +56,14 @@ public final class Sweeps {
         }
     }
 
+    /**
+     * Return whether a pass is unfinished. A periodic pass must not replace it, or none
+     * would ever finish on a slow member.
+     */
+    public boolean isRunning(String name) {
+        return this.running.containsKey(name);
+    }
+
     public boolean isEmpty() {
         return this.running.isEmpty();
     }

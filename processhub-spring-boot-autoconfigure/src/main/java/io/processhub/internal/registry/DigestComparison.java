@@ -54,6 +54,8 @@ final class DigestComparison {
             this.differed[i] = differs ? this.differed[i] + 1 : 0;
             boolean still = !first && theirs.get(i).equals(this.theirs.get(i)) && ours.get(i).equals(this.ours.get(i));
             different.set(i, differs && (still || this.differed[i] >= MAX_MISMATCHES));
+            // A bucket that keeps changing must not be sent again at every comparison.
+            this.differed[i] = different.get(i) ? 0 : this.differed[i];
         }
         this.theirs = theirs;
         this.ours = ours;

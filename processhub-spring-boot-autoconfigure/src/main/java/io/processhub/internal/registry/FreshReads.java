@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FreshReads {
 
-    /** If the map does not respond in this time, the view decides. */
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
     private final LocalMember member;
 
     private final RegistryUpdates updates;
@@ -36,12 +33,15 @@ public final class FreshReads {
         this.updates = updates;
     }
 
-    /** Read records from the map, and then run an action, even if that fails. */
-    public void read(List<ChildKey> keys, Runnable action) {
+    /**
+     * Read records from the map, and then run an action, even if that fails.
+     * @param timeout that of the request; after half of it, the view decides
+     */
+    public void read(List<ChildKey> keys, Duration timeout, Runnable action) {
         long call = --this.lastCall;
         this.open.put(call, action);
         this.member.outbox().add(new Effect.CallMap(call, keys.stream().map(RegistryCommand::read).toList()));
-        this.member.later(TIMEOUT, () -> ended(call, List.of()));
+        this.member.later(timeout.dividedBy(2), () -> ended(call, List.of()));
     }
 
     /** Handle the end of a call to the map, and return whether it was such a read. */

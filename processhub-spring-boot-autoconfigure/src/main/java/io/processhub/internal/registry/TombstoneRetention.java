@@ -76,7 +76,12 @@ public final class TombstoneRetention {
         // may not have received all updates yet.
         boolean missed = this.member.now().isBefore(this.member.membership().lastArrival().plus(this.usual))
                 || missesMember() || !this.missing.isEmpty();
-        this.longer = missed && this.view.tombstones() <= MAX_TOMBSTONES;
+        boolean fits = this.view.tombstones() <= MAX_TOMBSTONES;
+        if (this.longer && !fits && missesMember() && this.member.isOldest()) {
+            this.member.warn("More than " + MAX_TOMBSTONES + " stopped children are remembered while a member is"
+                    + " missing. The older ones are forgotten, and that member may start them again if it returns.");
+        }
+        this.longer = missed && fits;
     }
 
     /**

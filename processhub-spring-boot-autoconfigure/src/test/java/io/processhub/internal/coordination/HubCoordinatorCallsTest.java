@@ -44,10 +44,10 @@ class HubCoordinatorCallsTest {
     void aStartGoesToEachOwnerInOneMessage() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.receive(new CoordinatorInput.Start(1, specs(1000), List.of(), true, TIMEOUT));
-        assertThat(one.sent(B, Message.StartChildren.class))
-            .containsExactly(new Message.StartChildren(A.node(), 1, ownedBy(B, 1000, A, B), 0));
-        assertThat(one.sent(A, Message.StartChildren.class))
-            .containsExactly(new Message.StartChildren(A.node(), 1, ownedBy(A, 1000, A, B), 0));
+        assertThat(one.sent(B, Message.StartChildren.class)).containsExactly(
+                new Message.StartChildren(A.node(), 1, ownedBy(B, 1000, A, B), 0, false, false, 0, TIMEOUT.toMillis()));
+        assertThat(one.sent(A, Message.StartChildren.class)).containsExactly(
+                new Message.StartChildren(A.node(), 1, ownedBy(A, 1000, A, B), 0, false, false, 0, TIMEOUT.toMillis()));
         assertThat(one.take(Effect.CallMap.class)).as("only an owner claims").isEmpty();
     }
 
@@ -74,9 +74,9 @@ class HubCoordinatorCallsTest {
     void startForAnotherOwnerIsForwardedInOneMessage() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 1000, A, B);
-        one.receive(new Message.StartChildren("node-z", 5, ofB, 0, true, true, 0));
+        one.receive(new Message.StartChildren("node-z", 5, ofB, 0, true, true, 0, 60_000));
         assertThat(one.sent(B, Message.StartChildren.class))
-            .containsExactly(new Message.StartChildren("node-z", 5, ofB, 1, true, true, 0));
+            .containsExactly(new Message.StartChildren("node-z", 5, ofB, 1, true, true, 0, 60_000));
         assertThat(one.take(Effect.CallMap.class)).isEmpty();
     }
 
@@ -235,7 +235,7 @@ class HubCoordinatorCallsTest {
     void viewRejectsAStartIfTheMapDoesNotRespond() {
         CoordinatorHarness one = CoordinatorHarness.running(CoordinatorHarness.alone(), 1);
         one.receive(new CoordinatorInput.Start(1, specs(1), List.of(), true, TIMEOUT));
-        one.tickAfter(Duration.ofSeconds(2));
+        one.tickAfter(TIMEOUT.dividedBy(2));
         assertThat(one.take(Effect.CompleteStart.class)).flatMap((complete) -> complete.result().errors())
             .singleElement()
             .isInstanceOf(ChildError.AlreadyExists.class);

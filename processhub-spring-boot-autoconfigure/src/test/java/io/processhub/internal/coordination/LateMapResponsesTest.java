@@ -126,7 +126,7 @@ class LateMapResponsesTest {
         ChildRecord tombstone = row(5, 3, List.of(), this.now.toEpochMilli());
         on(new CoordinatorInput.Received(new Message.Records(List.of(tombstone))));
         Effect.CallMap create = call(on(new CoordinatorInput.Received(
-                new Message.StartChildren("n2", 2, List.of(tombstone.spec()), 9, false, false, 0))));
+                new Message.StartChildren("n2", 2, List.of(tombstone.spec()), 9, false, false, 0, 0))));
         ChildRecord created = requireNonNull(create.commands().getFirst().apply(tombstone));
         on(new CoordinatorInput.Received(new Message.Records(List.of(created))));
         on(responseLost ? new CoordinatorInput.MapFailed(create.call(), "timeout")

@@ -44,7 +44,7 @@ class StartLimitsTest {
 
     @Test
     void startIsAcknowledgedWhileTheChildWaitsAndRemainsItsFirst() {
-        this.one.receive(new Message.StartChildren(B.node(), 7, List.of(CHILD), 0, false, false, 3000));
+        this.one.receive(new Message.StartChildren(B.node(), 7, List.of(CHILD), 0, false, false, 3000, 0));
         this.one.completeMapCalls();
         assertThat(this.one.sent(B, Message.StartResponse.class)).singleElement()
             .satisfies((response) -> assertThat(response.started()).containsKey(CHILD.key()));

@@ -155,7 +155,7 @@ class TransientFaultsTest {
         CoordinatorHarness one = CoordinatorHarness.withB();
         ChildRecord tombstone = new ChildRecord(OURS, 50, 9, List.of(), 6, one.now().toEpochMilli());
         one.inMap(tombstone);
-        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, false, true, 0));
+        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, false, true, 0, 0));
         assertThat(one.completeMapCalls()).hasSize(1);
         assertThat(one.inMap(OURS)).isEqualTo(tombstone);
         assertThat(one.take(Effect.StartChild.class)).isEmpty();
@@ -167,7 +167,7 @@ class TransientFaultsTest {
     @Test
     void childThatCannotBeCreatedIsNotRestartedEvenIfItsRemovalIsLost() {
         CoordinatorHarness one = CoordinatorHarness.withB();
-        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, true, false, 0));
+        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, true, false, 0, 0));
         one.completeMapCalls();
         one.fails(OURS, one.claimInMap(OURS).epoch(), 1);
         one.take(Effect.StartChild.class);

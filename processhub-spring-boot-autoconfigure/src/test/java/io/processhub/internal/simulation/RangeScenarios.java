@@ -37,7 +37,7 @@ final class RangeScenarios {
     private static void start(ScenarioCluster stage, SimNode node, ChildSpec spec) {
         long request = stage.simulation().scheduler().random().nextLong();
         node.signal(new CoordinatorInput.Received(
-                new Message.StartChildren(node.address(), request, List.of(spec), 3, false, false, 0)));
+                new Message.StartChildren(node.address(), request, List.of(spec), 3, false, false, 0, 0)));
     }
 
     /**

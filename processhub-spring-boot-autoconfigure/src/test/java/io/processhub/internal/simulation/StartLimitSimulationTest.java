@@ -16,6 +16,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Message;
 import io.processhub.migration.ColdSwap;
 import io.processhub.migration.HotSwap;
+import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.redundancy.Replication;
@@ -71,6 +72,18 @@ class StartLimitSimulationTest {
         assertThat(awaitRunning(KEYS.size())).isLessThan(Duration.ofSeconds(6));
         assertThat(this.simulation.alive().getLast().running()).hasSameSizeAs(KEYS);
         assertThat(peak()).isLessThanOrEqualTo(PEAK);
+    }
+
+    @Test
+    void childrenMoveAlthoughTheCheckOfTheVotersOutlastsTheirPermits() {
+        create(new DatabaseArbiter(Duration.ofMinutes(2)), RATE);
+        join(2);
+        start();
+        awaitRunning(KEYS.size());
+        this.simulation.network().delayRule((from, to, _) -> Duration.ofMillis(to.equals(from.address()) ? 0 : 300));
+        join(1);
+        pass(60_000);
+        assertThat(this.simulation.alive().getLast().running()).hasSizeGreaterThan(KEYS.size() / 5);
     }
 
     @Test
