@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
+import io.processhub.internal.size.Size;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.MemoryBudget;
 import io.processhub.internal.time.Time;
@@ -25,12 +26,12 @@ final class ActiveEntities {
     /**
      * Each of this many active entities delays the next search for idle ones by one run.
      */
-    private static final int ENTITIES_PER_RUN = 1000;
+    private static final Size ENTITIES_PER_RUN = Size.of("ActiveEntities.ENTITIES_PER_RUN", 1000);
 
     private static final int MAX_SKIPPED_RUNS = 9;
 
     /** Each passivation needs a thread, and may write. More at once would delay calls. */
-    private static final int MAX_IDLE_PER_RUN = 1000;
+    private static final Size MAX_IDLE_PER_RUN = Size.of("ActiveEntities.MAX_IDLE_PER_RUN", 1000);
 
     private final int maxActive;
 
@@ -89,21 +90,21 @@ final class ActiveEntities {
             this.firstIdle.set(Long.MIN_VALUE);
         }
         this.lastRun = now;
-        boolean turn = this.skippedRuns++ >= Math.min(size() / ENTITIES_PER_RUN, MAX_SKIPPED_RUNS);
+        boolean turn = this.skippedRuns++ >= Math.min(size() / ENTITIES_PER_RUN.get(), MAX_SKIPPED_RUNS);
         if (turn) {
             this.skippedRuns = (now.toEpochMilli() >= this.firstIdle.get() && passivateIdle(now)) ? MAX_SKIPPED_RUNS
                     : 0;
             // Candidates that have ended otherwise must not stay reachable.
             this.candidates.clear();
         }
-        this.memory.recordPassivationRun(evict(now, turn || size() - ENTITIES_PER_RUN > this.maxActive));
+        this.memory.recordPassivationRun(evict(now, turn || size() - ENTITIES_PER_RUN.get() > this.maxActive));
     }
 
     /** Passivate idle entities, and return whether more remain. */
     private boolean passivateIdle(Instant now) {
         this.firstIdle.set(Long.MAX_VALUE);
         long first = Long.MAX_VALUE;
-        int left = MAX_IDLE_PER_RUN;
+        int left = MAX_IDLE_PER_RUN.get();
         for (Map.Entry<TimedChild, Passivation> entry : this.entities.entrySet()) {
             Passivation entity = entry.getValue();
             AlarmTimer alarm = this.alarms.apply(entry.getKey());

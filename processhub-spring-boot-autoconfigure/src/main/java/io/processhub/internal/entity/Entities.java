@@ -22,6 +22,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.WorkKind;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.AlarmIndex;
 import io.processhub.internal.store.DueAlarm;
@@ -47,9 +48,11 @@ public final class Entities {
      */
     private static final int FULL_SCAN_FACTOR = 20;
 
+    private static final Duration MAX_FULL_SCAN_PAUSE = Duration.ofSeconds(30);
+
     private static final int MIN_BACKLOG = 100;
 
-    private static final int MAX_BACKLOG = 1000;
+    private static final Size MAX_BACKLOG = Size.of("Entities.MAX_BACKLOG", 1000);
 
     private final BackgroundWork background;
 
@@ -83,7 +86,7 @@ public final class Entities {
         this.types = types;
         this.store = states.store();
         this.clock = states.entities().clock();
-        this.backlogLimit = Math.clamp(states.entities().maxActive() / 2, MIN_BACKLOG, MAX_BACKLOG);
+        this.backlogLimit = Math.min(Math.max(states.entities().maxActive() / 2, MIN_BACKLOG), MAX_BACKLOG.get());
     }
 
     /** Create a poller for each store that has entity types with alarms. */
@@ -195,7 +198,8 @@ public final class Entities {
                     }
                 }
             }
-            this.nextFullScan = fullScan ? begin + (Time.nanos() - begin) * FULL_SCAN_FACTOR : this.nextFullScan;
+            long pause = Math.min((Time.nanos() - begin) * FULL_SCAN_FACTOR, MAX_FULL_SCAN_PAUSE.toNanos());
+            this.nextFullScan = fullScan ? Time.nanos() + pause : this.nextFullScan;
             return read;
         }
 

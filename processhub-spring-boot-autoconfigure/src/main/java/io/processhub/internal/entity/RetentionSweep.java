@@ -12,6 +12,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.WorkKind;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.type.ChildClient;
@@ -22,7 +23,7 @@ import io.processhub.internal.type.ChildClient;
  */
 final class RetentionSweep implements DueWork.Source {
 
-    private static final int PAGE = 500;
+    private static final Size PAGE = Size.of("RetentionSweep.PAGE", 500);
 
     private static final WorkKind EXPIRY = WorkKind.of("retention", 4, 50);
 
@@ -62,9 +63,9 @@ final class RetentionSweep implements DueWork.Source {
             return;
         }
         List<EntityCatalog.Listed> page = Objects.requireNonNull(settings.store().forType(this.type).catalog())
-            .listForExpiry(new EntityCatalog.Range(EntityKeys.prefixOf(this.type), this.after, PAGE),
+            .listForExpiry(new EntityCatalog.Range(EntityKeys.prefixOf(this.type), this.after, PAGE.get()),
                     now.minus(this.retention).toEpochMilli());
-        this.after = (page.size() == PAGE) ? page.getLast().key().value() : "";
+        this.after = (page.size() == PAGE.get()) ? page.getLast().key().value() : "";
         if (this.after.isEmpty()) {
             this.nextPass = now.plus(Collections.min(List.of(this.retention.dividedBy(10), MAX_PAUSE)));
         }

@@ -109,6 +109,8 @@ public final class UndefinedTypes implements DueWork.Source {
         if (now.isBefore(this.nextSearch)) {
             return;
         }
+        // A search that times out must not be repeated at once.
+        this.nextSearch = now.plus(SOON);
         // A join or a lost quorum during the search must not erase the findings.
         this.found = search((type) -> present.stream().noneMatch((member) -> member.knows(type)));
         this.nextSearch = now.plus(this.found.isEmpty() ? SEARCH_INTERVAL : SOON);

@@ -16,6 +16,9 @@ final class PageSize {
 
     private int rows = 250;
 
+    /** How long the last smallest page took, which is mostly the latency. */
+    private long minNanos;
+
     /**
      * Return the size of the next page. Unless it completes, the following one is small.
      */
@@ -26,7 +29,9 @@ final class PageSize {
     }
 
     void completed(int size, Duration duration) {
-        this.rows = Math.clamp(size * TARGET.toNanos() / Math.max(1, duration.toNanos()), MIN, Math.min(MAX, 4 * size));
+        this.minNanos = (size == MIN) ? duration.toNanos() : this.minNanos;
+        this.rows = Math.clamp(size * Math.max(TARGET.toNanos(), 2 * this.minNanos) / Math.max(1, duration.toNanos()),
+                MIN, Math.min(MAX, 4 * size));
     }
 
 }

@@ -99,9 +99,7 @@ final class RegistryComparison {
                 rows.put(known.key(), Optional.empty());
             }
         });
-        buckets.stream()
-            .flatMap((bucket) -> this.table.load(bucket).stream())
-            .forEach((stored) -> rows.put(stored.key(), Optional.of(stored)));
+        this.table.load(buckets).forEach((stored) -> rows.put(stored.key(), Optional.of(stored)));
         rows.forEach((key, row) -> {
             ChildRecord stored = row.orElse(null);
             ChildRecord known = this.view.get(key);

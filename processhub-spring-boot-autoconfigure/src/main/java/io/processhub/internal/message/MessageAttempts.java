@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -26,6 +25,7 @@ import io.processhub.internal.message.MessageDelivery.Event;
 import io.processhub.internal.state.MessageSettings;
 import io.processhub.internal.state.ReceiverSettings;
 import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,8 +63,7 @@ final class MessageAttempts {
 
     private final Inboxes inboxes;
 
-    /** Leaves some of the hub's connections to the writes of states. */
-    private final Semaphore retryWrites = new Semaphore(2, true);
+    private final StatementLimit retryWrites = new StatementLimit();
 
     private final RepeatedFailures failures = new RepeatedFailures();
 
@@ -173,16 +172,12 @@ final class MessageAttempts {
 
     private boolean retry(StoredMessage message, Duration delay, int attempts, Outcome outcome) {
         // After a timeout, the message would be repeated at once, and not be counted.
-        this.retryWrites.acquireUninterruptibly();
-        try {
+        return this.retryWrites.run(() -> {
             long time = now() + delay.toMillis();
             this.inboxes.store().retryAt(message, time, attempts, outcome.cause());
             this.delivery.rescheduled(message, time);
             return false;
-        }
-        finally {
-            this.retryWrites.release();
-        }
+        });
     }
 
     void report(ChildKey receiver, Throwable failure) {

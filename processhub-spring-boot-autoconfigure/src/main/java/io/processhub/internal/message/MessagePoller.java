@@ -96,7 +96,6 @@ public final class MessagePoller implements DueWork.Source {
         if (!(check ? database.checkInstalled() : database.isInstalled())) {
             return;
         }
-        checkSnapshots(database.messages());
         findReceivers(database.messages(), this.delivery.now());
         if (check) {
             this.backlog = database.messages().backlog(this.delivery.now());
@@ -104,11 +103,18 @@ public final class MessagePoller implements DueWork.Source {
         }
     }
 
+    /** The result of a check of the snapshots could expire during a long poll. */
+    private List<Due> findDue(MessageStore store, long now, Due after) {
+        checkSnapshots(store);
+        return store.findDue(now, after, PAGE.get());
+    }
+
     /** A server may deny access to its statistics, which must not stop the delivery. */
     private void checkSnapshots(MessageStore store) {
         try {
             if (Time.hasPassed(this.nextSnapshotCheck)) {
                 store.checkSnapshots();
+                this.nextSnapshotCheck = Time.after(DueWork.INTERVAL.multipliedBy(2).dividedBy(3));
             }
         }
         catch (RuntimeException ex) {
@@ -127,7 +133,7 @@ public final class MessagePoller implements DueWork.Source {
         }
         Census.Pass all = this.head.equals(Due.START) ? new Census.Pass() : null;
         for (int page = 0; page < MAX_PAGES.get(); page++) {
-            List<Due> due = store.findDue(now, this.head, PAGE.get());
+            List<Due> due = findDue(store, now, this.head);
             boolean few = page == 0 && isFew(due);
             // A new dispatcher needs the lanes that the sweep has not reached yet.
             route(due, now, (all != null) ? all::add : (flow, _) -> this.census.addToSweep(flow, Census.Count.NONE))
@@ -176,7 +182,7 @@ public final class MessagePoller implements DueWork.Source {
     private void advanceSweep(MessageStore store, long now, int turns) {
         long wanted = 2L * turns;
         for (int page = 0; page < MAX_PAGES.get(); page++) {
-            List<Due> due = store.findDue(now, this.sweep, PAGE.get());
+            List<Due> due = findDue(store, now, this.sweep);
             List<ChildKey> own = route(due, now, this.census::addToSweep);
             own.forEach(this.delivery.queue()::addToBacklog);
             this.head = (this.sweep.equals(Due.START) && isFew(due)) ? Due.START : this.head;

@@ -185,7 +185,7 @@ final class Permits {
                 return exchange();
             }
             catch (RuntimeException | Error ex) {
-                if (!Permits.this.closed) {
+                if (!Permits.this.closed && !Permits.this.members.leaving().getAsBoolean()) {
                     Permits.this.warnings.warn(this.limit,
                             "Failed to update the message limit '{}' in the cluster; its messages wait: {}", this.limit,
                             FailureText.withRoot(ex));

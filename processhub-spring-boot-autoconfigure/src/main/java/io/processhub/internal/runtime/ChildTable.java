@@ -32,6 +32,9 @@ public interface ChildTable extends RegistryStore {
 
     Map<ChildKey, ChildRecord> find(List<ChildKey> keys);
 
+    /** Load several buckets with one query. */
+    List<ChildRecord> load(Set<Integer> buckets);
+
     /**
      * Return the modifiable, thread-safe set of buckets in which this member may disagree
      * with the table.

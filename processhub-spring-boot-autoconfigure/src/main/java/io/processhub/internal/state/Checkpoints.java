@@ -52,6 +52,8 @@ public final class Checkpoints {
 
     private final Map<ChildKey, Retained> retained = new ConcurrentHashMap<>();
 
+    private volatile long nextExpiry = Time.nanos();
+
     private final LongAdder taken = new LongAdder();
 
     private final LongAdder written = new LongAdder();
@@ -133,7 +135,10 @@ public final class Checkpoints {
      * writer is reused if the child restarts under the same claim.
      */
     public void retain(CheckpointWriter lane) {
-        this.retained.values().removeIf((other) -> Time.hasPassed(other.until()));
+        if (Time.hasPassed(this.nextExpiry)) {
+            this.nextExpiry = Time.after(Duration.ofSeconds(1));
+            this.retained.values().removeIf((other) -> Time.hasPassed(other.until()));
+        }
         if (!lane.isClean()) {
             this.retained.put(lane.claim().key(), new Retained(lane, Time.after(RETENTION)));
         }

@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.ChildStateException;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.StateRow;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyAdmission {
 
-    private static final int MAX_PREFETCHED = 512;
+    private static final Size MAX_PREFETCHED = Size.of("KeyAdmission.MAX_PREFETCHED", 512);
 
     private final Map<List<UUID>, KeyLookup> prefetched = new ConcurrentHashMap<>(0);
 
@@ -59,7 +60,7 @@ public final class KeyAdmission {
     /** Begin to look up the key of a call that will be admitted later. */
     public void prefetch(UUID hash, @Nullable UUID identity) {
         StateRow row = this.state.row();
-        if (row != null && this.prefetched.size() < MAX_PREFETCHED) {
+        if (row != null && this.prefetched.size() < MAX_PREFETCHED.get()) {
             this.prefetched.put(idsOf(hash, identity), lookUp(row, idsOf(hash, identity)));
         }
     }
@@ -70,7 +71,7 @@ public final class KeyAdmission {
      */
     private KeyLookup takeOrLookUp(StateRow row, List<UUID> ids) {
         KeyLookup early = this.prefetched.remove(ids);
-        if (early == null && this.prefetched.size() >= MAX_PREFETCHED) {
+        if (early == null && this.prefetched.size() >= MAX_PREFETCHED.get()) {
             // Drop the queries of calls that have timed out.
             this.prefetched.clear();
         }

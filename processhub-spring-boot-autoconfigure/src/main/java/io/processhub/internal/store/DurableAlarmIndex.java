@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.EntityStore;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads due alarms from an {@link EntityStore}, page by page. */
 final class DurableAlarmIndex implements AlarmIndex {
 
-    private static final int PAGE = 5000;
+    private static final Size PAGE = Size.of("DurableAlarmIndex.PAGE", 5000);
 
     private static final int CUSTOM_PAGE = 1000;
 
@@ -45,8 +46,8 @@ final class DurableAlarmIndex implements AlarmIndex {
     @Override
     public Iterator<DueAlarm> due(Instant now) {
         if (this.store instanceof ConditionalEntityStore ordered) {
-            return pages(PAGE,
-                    (after) -> (after != null) ? ordered.findOldestDue(now, after, PAGE) : firstPage(ordered, now));
+            return pages(PAGE.get(), (after) -> (after != null) ? ordered.findOldestDue(now, after, PAGE.get())
+                    : firstPage(ordered, now));
         }
         Map<ChildKey, Instant> earlier = this.firstFound;
         this.firstFound = new HashMap<>();
@@ -68,7 +69,7 @@ final class DurableAlarmIndex implements AlarmIndex {
         long begin = Time.nanos();
         boolean full = begin - this.nextFullScan >= 0 || now.isBefore(this.start);
         List<DueAlarm> page = ordered.findOldestDue(now,
-                full ? null : new DueAlarm(this.start.minusMillis(1), ChildKey.of("@")), PAGE);
+                full ? null : new DueAlarm(this.start.minusMillis(1), ChildKey.of("@")), PAGE.get());
         if (full) {
             this.nextFullScan = begin + Math.min((Time.nanos() - begin) * FULL_SCAN_FACTOR, MAX_SCAN_INTERVAL);
         }

@@ -1,7 +1,16 @@
 package io.processhub.internal.store;
 
+import java.util.List;
+
 /** A change to the stored messages. */
 public sealed interface MessageChange {
+
+    /** Return the approximate number of bytes that a statement needs for some changes. */
+    static int sizeOf(List<MessageChange> changes) {
+        return Math.clamp(changes.stream()
+            .mapToLong((change) -> (change instanceof Send send) ? send.message().size() : 128)
+            .sum(), 0, 1 << 30);
+    }
 
     /** Stores a message, replacing any other in its slot. */
     record Send(StoredMessage message) implements MessageChange {

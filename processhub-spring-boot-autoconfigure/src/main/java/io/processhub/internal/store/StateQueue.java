@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,9 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * command is therefore sent immediately, and many moving children share one operation. A
  * batch whose response is lost delays the next one only for a limited time.
  * <p>
- * Nothing is retried here. After a failure, the next commands of a child are alternately
- * sent alone and batched with those of other failed children. A locked or unreadable row
- * therefore fails other children only once. This class is thread-safe and never blocks.
+ * Nothing is retried here. The children of a failed batch are spread over several smaller
+ * ones for their next commands, until a locked or unreadable row fails alone. Its next
+ * command is batched with those of other such children. This class is thread-safe and
+ * never blocks.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the responses
@@ -47,16 +52,21 @@ public final class StateQueue<C extends StateQueue.Command, R> {
      * The maximum number of commands in a batch, so that one SQL statement stays within
      * every database's parameter limit.
      */
-    private static final int MAX_COMMANDS = 1000;
+    private static final Size MAX_COMMANDS = Size.of("StateQueue.MAX_COMMANDS", 1000);
 
     private static final int MAX_FAILED = 10_000;
+
+    /**
+     * Isolates one command of a full batch in three rounds, without flooding the store.
+     */
+    private static final int PARTS_AFTER_FAILURE = 16;
 
     private final Duration batchTimeout;
 
     private final Function<List<C>, CompletionStage<Map<ChildKey, R>>> map;
 
-    /** The children whose last command failed, and whether the next one is sent alone. */
-    private final Map<ChildKey, Boolean> failed = new ConcurrentHashMap<>();
+    /** The children whose last command failed, and the lane of the next one. */
+    private final Map<ChildKey, Lane> failed = new ConcurrentHashMap<>();
 
     private final Lane regular = new Lane();
 
@@ -102,8 +112,7 @@ public final class StateQueue<C extends StateQueue.Command, R> {
      */
     public CompletableFuture<@Nullable R> send(C command) {
         Call<C, R> call = new Call<>(command, new CompletableFuture<>());
-        Boolean alone = this.failed.remove(command.key());
-        ((alone == null) ? this.regular : alone ? new Lane() : this.suspects).add(call);
+        Objects.requireNonNullElse(this.failed.remove(command.key()), this.regular).add(call);
         return call.answer();
     }
 
@@ -113,12 +122,15 @@ public final class StateQueue<C extends StateQueue.Command, R> {
             if (this.failed.size() >= MAX_FAILED) {
                 this.failed.clear();
             }
+            List<Lane> lanes = (failure == null || calls.size() == 1 || failure instanceof TimeoutException)
+                    ? List.of(this.suspects) : Stream.generate(Lane::new).limit(PARTS_AFTER_FAILURE).toList();
+            int index = 0;
             for (Call<C, R> call : calls) {
                 if (failure == null) {
                     call.answer().complete(states.get(call.command().key()));
                 }
                 else {
-                    this.failed.put(call.command().key(), calls.size() > 1 && !(failure instanceof TimeoutException));
+                    this.failed.put(call.command().key(), lanes.get(index++ % lanes.size()));
                     call.answer().completeExceptionally(failure);
                 }
             }
@@ -131,6 +143,8 @@ public final class StateQueue<C extends StateQueue.Command, R> {
         private final Queue<Call<C, R>> waiting = new ArrayDeque<>();
 
         private final AtomicInteger inFlight = new AtomicInteger();
+
+        private volatile long lastDuration;
 
         private boolean busy;
 
@@ -150,9 +164,12 @@ public final class StateQueue<C extends StateQueue.Command, R> {
             if (!batch.isEmpty()) {
                 CompletableFuture<Void> turn = new CompletableFuture<>();
                 // A slow store needs larger batches, not more of them.
-                long timeout = StateQueue.this.batchTimeout.toNanos() * Math.min(this.inFlight.incrementAndGet(), 3);
+                long timeout = Math.max(StateQueue.this.batchTimeout.toNanos(), 2 * this.lastDuration)
+                        * Math.min(this.inFlight.incrementAndGet(), 3);
+                long begin = Time.nanos();
                 turn.completeOnTimeout(null, timeout, TimeUnit.NANOSECONDS).thenRun(this::sendNext);
-                send(batch.values()).whenComplete((_, _) -> {
+                send(batch.values()).whenComplete((_, failure) -> {
+                    this.lastDuration = (failure == null) ? Time.nanos() - begin : 0;
                     this.inFlight.decrementAndGet();
                     turn.complete(null);
                 });
@@ -164,7 +181,7 @@ public final class StateQueue<C extends StateQueue.Command, R> {
             int bytes = 0;
             synchronized (this.waiting) {
                 Call<C, R> call = this.waiting.peek();
-                while (call != null && bytes < MAX_BATCH_BYTES && batch.size() < MAX_COMMANDS
+                while (call != null && bytes < MAX_BATCH_BYTES && batch.size() < MAX_COMMANDS.get()
                         && !batch.containsKey(call.command().key())) {
                     batch.put(call.command().key(), this.waiting.remove());
                     bytes += call.command().size();

@@ -77,7 +77,7 @@ public final class StateRows {
 
         @Override
         public int size() {
-            return this.command.size();
+            return this.command.size() + MessageChange.sizeOf(this.attachments.messages());
         }
 
     }

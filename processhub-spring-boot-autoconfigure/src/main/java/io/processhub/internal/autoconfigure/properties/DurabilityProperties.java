@@ -21,8 +21,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param initializeSchema When to create missing tables at application startup.
  * @param tablePrefix Prefix of the table names. May include a database schema.
  * @param timeLimit Maximum time to wait for the database to persist a start or stop
- * before the operation is rejected. Also the timeout of the hub's other statements.
- * Defaults to 90% of processhub.cluster.silence-timeout.
+ * before the operation is rejected. Also the timeout of each response to the hub's other
+ * statements. Defaults to 90% of processhub.cluster.silence-timeout.
  * @param connections Maximum number of database connections that the hub opens outside
  * the pool of the DataSource. If 0, the hub borrows connections from that pool.
  * @param checkpointDelay Maximum time for which checkpoints are buffered so that they can

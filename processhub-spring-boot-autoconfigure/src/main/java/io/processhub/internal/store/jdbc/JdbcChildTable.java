@@ -6,14 +6,15 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of a hub's registry records, with one row per child. Each save is atomic.
- * Concurrent saves share a transaction, so that slow commits do not add up.
+ * Concurrent saves share their statements and their commit, so that slow responses do not
+ * add up.
  */
 public final class JdbcChildTable implements ChildTable {
 
@@ -52,7 +54,29 @@ public final class JdbcChildTable implements ChildTable {
 
     private final Set<Integer> suspectBuckets = ConcurrentHashMap.newKeySet();
 
-    private final SharedRequests<SqlExecutor.Work<Boolean>, Boolean> saves = new SharedRequests<>(this::saveTogether);
+    private final SharedRequests<List<Change>, Boolean> saves = new SharedRequests<>(this::saveTogether);
+
+    private final SharedRequests<Integer, Map<Integer, List<ChildRecord>>> loads = new SharedRequests<>(
+            this::loadByBucket);
+
+    /**
+     * The change of one row.
+     *
+     * @param rule returns what replaces a stored record, or is {@code null} for a
+     * deletion
+     */
+    private record Change(int bucket, ChildRecord row,
+            @Nullable BiFunction<ChildRecord, ChildRecord, @Nullable ChildRecord> rule) {
+
+        ChildKey key() {
+            return this.row.key();
+        }
+
+        int size() {
+            return (this.row.spec().args() instanceof Json args) ? args.text().length() : 0;
+        }
+
+    }
 
     /**
      * Create a table. The database is not accessed yet.
@@ -109,21 +133,15 @@ public final class JdbcChildTable implements ChildTable {
 
     private void save(int bucket, List<ChildRecord> written, List<ChildRecord> forgotten,
             BiFunction<ChildRecord, ChildRecord, @Nullable ChildRecord> rule) {
-        List<ChildRecord> deleted = forgotten.stream().filter((row) -> !this.retainedKeys.contains(row.key())).toList();
-        // Concurrent transactions that lock rows in the same order cannot deadlock.
-        List<ChildRecord> sorted = written.stream().sorted(Comparator.comparing(ChildRecord::key)).toList();
-        SqlExecutor.Work<Boolean> save = (session) -> {
-            for (List<ChildRecord> part : session.split(sorted, JdbcChildTable::size)) {
-                write(session, bucket, part, rule);
-            }
-            for (List<ChildRecord> part : session.split(deleted, (_) -> 0)) {
-                delete(session, bucket, part);
-            }
-            return true;
-        };
+        List<Change> changes = Stream
+            .concat(written.stream().map((row) -> new Change(bucket, row, rule)),
+                    forgotten.stream()
+                        .filter((row) -> !this.retainedKeys.contains(row.key()))
+                        .map((row) -> new Change(bucket, row, null)))
+            .toList();
         try {
-            if (!this.saves.execute(save, sorted.stream().mapToInt((row) -> size(row) + ROW_BYTES).sum())) {
-                this.executor.inTimelyTransaction(save);
+            if (!this.saves.execute(changes, changes.stream().mapToInt((change) -> change.size() + ROW_BYTES).sum())) {
+                commit(changes);
             }
         }
         catch (RuntimeException ex) {
@@ -132,21 +150,16 @@ public final class JdbcChildTable implements ChildTable {
         }
     }
 
-    private static int size(ChildRecord row) {
-        return (row.spec().args() instanceof Json args) ? args.text().length() : 0;
-    }
-
     /**
      * Commit saves, or return false if one may have caused the rollback of the others.
      */
-    private boolean saveTogether(List<SqlExecutor.Work<Boolean>> batch) {
+    private boolean saveTogether(List<List<Change>> batch) {
+        List<Change> all = batch.stream().flatMap(List::stream).toList();
+        if (batch.size() > 1 && all.stream().map(Change::key).distinct().count() < all.size()) {
+            return false;
+        }
         try {
-            return this.executor.inTimelyTransaction((session) -> {
-                for (SqlExecutor.Work<Boolean> save : batch) {
-                    save.run(session);
-                }
-                return true;
-            });
+            return commit(all);
         }
         catch (NotStoredException ex) {
             if (batch.size() == 1) {
@@ -156,22 +169,38 @@ public final class JdbcChildTable implements ChildTable {
         }
     }
 
-    private void write(SqlSession session, int bucket, List<ChildRecord> rows,
-            BiFunction<ChildRecord, ChildRecord, @Nullable ChildRecord> rule) throws SQLException {
-        Map<ChildKey, ChildRecord> missing = new TreeMap<>();
-        rows.forEach((row) -> missing.put(row.key(), row));
+    /** Concurrent transactions that lock rows in the same order cannot deadlock. */
+    private boolean commit(List<Change> changes) {
+        Map<Boolean, List<Change>> byDeletion = changes.stream()
+            .sorted(Comparator.comparingInt(Change::bucket).thenComparing(Change::key))
+            .collect(Collectors.partitioningBy((change) -> change.rule() == null));
+        return this.executor.inTimelyTransaction((session) -> {
+            for (List<Change> part : session.split(byDeletion.getOrDefault(false, List.of()), Change::size)) {
+                write(session, part);
+            }
+            for (List<Change> part : session.split(byDeletion.getOrDefault(true, List.of()), (_) -> 0)) {
+                delete(session, part);
+            }
+            return true;
+        });
+    }
+
+    private void write(SqlSession session, List<Change> changes) throws SQLException {
+        Map<ChildKey, Change> missing = new LinkedHashMap<>();
+        changes.forEach((change) -> missing.put(change.key(), change));
         List<ChildKey> keys = List.copyOf(missing.keySet());
         List<List<Object>> replaced = new ArrayList<>();
         for (ChildRecord stored : session
-            .query(new Sql("select * from " + session.dialect().byPrimaryKey(this.table)).add(where(bucket, rows))
+            .query(new Sql("select * from " + session.dialect().byPrimaryKey(this.table)).add(where(changes))
                 .add(" for update nowait"), ChildColumns::read)) {
-            ChildRecord next = rule.apply(stored,
-                    Objects.requireNonNull(missing.remove(SchemaCheck.requireRequested(stored.key().value(), keys))));
+            Change change = Objects
+                .requireNonNull(missing.remove(SchemaCheck.requireRequested(stored.key().value(), keys)));
+            ChildRecord next = Objects.requireNonNull(change.rule()).apply(stored, change.row());
             if (next == null) {
                 throw new NotStoredException("the database of processhub.durability has a newer row of child '"
                         + stored.key() + "', written by another side of a network partition");
             }
-            replaced.add(this.columns.values(bucket, next));
+            replaced.add(this.columns.values(change.bucket(), next));
         }
         Columns all = ChildColumns.of(this.table);
         if (!replaced.isEmpty()) {
@@ -180,7 +209,10 @@ public final class JdbcChildTable implements ChildTable {
         try {
             if (!missing.isEmpty()) {
                 session.update(Sql.insert(this.table, all.names(),
-                        missing.values().stream().map((row) -> this.columns.values(bucket, row)).toList()));
+                        missing.values()
+                            .stream()
+                            .map((change) -> this.columns.values(change.bucket(), change.row()))
+                            .toList()));
             }
         }
         catch (SQLException ex) {
@@ -192,27 +224,42 @@ public final class JdbcChildTable implements ChildTable {
 
     @Override
     public List<ChildRecord> load(int bucket) {
-        return this.executor.execute((session) -> session
-            .query(new Sql("select * from " + this.table).add(where(bucket)), ChildColumns::read));
+        return this.loads.execute(bucket, 0).getOrDefault(bucket, List.of());
     }
 
-    private Sql where(int bucket) {
-        return new Sql(" where hub_id = ? and bucket = ?", this.columns.hubId(), bucket);
+    @Override
+    public List<ChildRecord> load(Set<Integer> buckets) {
+        return loadByBucket(List.copyOf(buckets)).values().stream().flatMap(List::stream).toList();
     }
 
-    private Sql where(int bucket, List<ChildRecord> rows) {
-        return where(bucket).andKeyIn(rows.stream().map(ChildRecord::key).toList());
+    private Map<Integer, List<ChildRecord>> loadByBucket(List<Integer> buckets) {
+        return this.executor
+            .execute((session) -> session.query(new Sql("select * from " + this.table).add(whereBucketIn(buckets)),
+                    (row) -> Map.entry(row.getInt("bucket"), ChildColumns.read(row))))
+            .stream()
+            .collect(Collectors.groupingBy(Map.Entry::getKey,
+                    Collectors.mapping(Map.Entry::getValue, Collectors.toUnmodifiableList())));
+    }
+
+    private Sql whereBucketIn(List<Integer> buckets) {
+        return new Sql(" where hub_id = ? and ", this.columns.hubId()).in("bucket", buckets);
+    }
+
+    /** A key is only ever stored in one bucket. */
+    private Sql where(List<Change> changes) {
+        return whereBucketIn(changes.stream().map(Change::bucket).distinct().toList())
+            .andKeyIn(changes.stream().map(Change::key).toList());
     }
 
     /** Delete each row unless a newer one has replaced it. */
-    private void delete(SqlSession session, int bucket, List<ChildRecord> rows) throws SQLException {
-        session.requireUnlocked(this.table, where(bucket, rows));
+    private void delete(SqlSession session, List<Change> changes) throws SQLException {
+        session.requireUnlocked(this.table, where(changes));
         session.update(session.dialect()
             .deleteFrom(this.table)
-            .add(where(bucket, rows))
+            .add(where(changes))
             .add(" and case child_key ")
-            .each(rows, "when ? then epoch < ? or epoch = ? and version <= ?", " ",
-                    (row) -> List.of(row.key().value(), row.epoch(), row.epoch(), row.version()))
+            .each(changes.stream().map(Change::row).toList(), "when ? then epoch < ? or epoch = ? and version <= ?",
+                    " ", (row) -> List.of(row.key().value(), row.epoch(), row.epoch(), row.version()))
             .add(" end"));
     }
 

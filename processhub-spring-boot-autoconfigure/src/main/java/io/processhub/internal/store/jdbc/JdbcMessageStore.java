@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
@@ -66,12 +67,12 @@ final class JdbcMessageStore implements MessageStore {
 
     private static final String STARTED = "STARTED";
 
-    private static final int PURGE_SIZE = 1000;
+    private static final Size PURGE_SIZE = Size.of("JdbcMessageStore.PURGE_SIZE", 1000);
 
     /** Overlapping reports can hold some snapshot at all times. */
     private static final Duration MAX_PURGE_DELAY = Duration.ofMinutes(5);
 
-    private static final int MIN_SCAN = 100;
+    private static final Size MIN_SCAN = Size.of("JdbcMessageStore.MIN_SCAN", 100);
 
     private final SqlExecutor executor;
 
@@ -203,17 +204,11 @@ final class JdbcMessageStore implements MessageStore {
      * that they cannot affect each other.
      */
     static boolean areIndependent(List<MessageChange> changes) {
-        return sizeOf(changes) <= 1 << 20 && changes.stream()
+        return MessageChange.sizeOf(changes) <= 1 << 20 && changes.stream()
             .allMatch((change) -> change instanceof MessageChange.Consume(StoredMessage consumed)
                     && consumed.status() == Status.PENDING
                     || change instanceof MessageChange.Send(StoredMessage message) && !message.isNamed()
                             && message.status() == Status.PENDING);
-    }
-
-    static int sizeOf(List<MessageChange> changes) {
-        return Math.clamp(changes.stream()
-            .mapToLong((change) -> (change instanceof MessageChange.Send send) ? send.message().size() : 128)
-            .sum(), 0, Integer.MAX_VALUE);
     }
 
     /** Return the independent changes of each written row. */
@@ -295,10 +290,18 @@ final class JdbcMessageStore implements MessageStore {
                 Lane.parse(row.getString("poll_queue")));
     }
 
-    /** Delete the pending messages that a child has sent to itself. */
-    void deleteOwn(SqlSession session, ChildKey child, ChildKey sender) throws SQLException {
-        List<String> slots = session.query(new Sql("select slot from " + this.table + " where inbox = ? and sender = ?",
-                inbox(child), sender.value()), (row) -> row.getString(1));
+    /**
+     * Delete the pending messages that children have sent to themselves.
+     * @param children each child, and its name as a sender
+     */
+    void deleteOwn(SqlSession session, List<Map.Entry<ChildKey, ChildKey>> children) throws SQLException {
+        List<String> slots = new ArrayList<>();
+        for (List<Map.Entry<ChildKey, ChildKey>> part : session.split(children, (_) -> 0)) {
+            slots.addAll(session.query(
+                    new Sql("").each(part, "select slot from " + this.table + " where inbox = ? and sender = ?",
+                            " union all ", (child) -> List.of(inbox(child.getKey()), child.getValue().value())),
+                    (row) -> row.getString(1)));
+        }
         for (List<String> part : session.split(slots, (_) -> 0)) {
             session.update(delete(session, part));
         }
@@ -320,16 +323,17 @@ final class JdbcMessageStore implements MessageStore {
                         new Sql("queue = ? and (select id from " + this.table
                                 + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
                                 + "')) is null", this.startedQueue));
-        if (!waits && names < PURGE_SIZE) {
+        if (!waits && names < PURGE_SIZE.get()) {
             this.namesPurgedAt = Time.nanos();
         }
-        return compensated == PURGE_SIZE || discarded == PURGE_SIZE || paused == PURGE_SIZE || names == PURGE_SIZE;
+        return compensated == PURGE_SIZE.get() || discarded == PURGE_SIZE.get() || paused == PURGE_SIZE.get()
+                || names == PURGE_SIZE.get();
     }
 
     private int purge(SqlSession session, Sql condition) throws SQLException {
         List<RowState> rows = query(session,
                 new Sql("select slot, id, status from " + this.table + " m where ").add(condition)
-                    .add(session.dialect().limit(PURGE_SIZE)),
+                    .add(session.dialect().limit(PURGE_SIZE.get())),
                 RowState::read);
         if (rows.isEmpty()) {
             return 0;
@@ -646,7 +650,7 @@ final class JdbcMessageStore implements MessageStore {
     public Page list(Status status, @Nullable String after, int limit, Predicate<StoredMessage> filter) {
         List<StoredMessage> found = new ArrayList<>();
         String cursor = after;
-        int size = Math.max(limit + 1, MIN_SCAN);
+        int size = Math.max(limit + 1, MIN_SCAN.get());
         for (int scanned = 0; scanned < Backlog.MAX_COUNT; scanned += size) {
             List<Map.Entry<String, StoredMessage>> rows = rowsAfter(status, cursor, size);
             for (Map.Entry<String, StoredMessage> row : rows) {

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -158,7 +159,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     @Override
     public boolean commit(List<Commit> commits) {
-        commits.forEach(this::shrinkBeforePurge);
+        shrinkBeforePurge(commits);
         return this.executor.execute((session) -> {
             if (isOneStatement(session, commits)) {
                 return apply(session, commits);
@@ -176,8 +177,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     public boolean commitMessages(List<MessageChange> changes) {
         Commit commit = Commit.of(changes);
         Optional<Boolean> shared = JdbcMessageStore.areIndependent(changes)
-                ? this.messageCommits.execute(commit, JdbcMessageStore.sizeOf(changes)) : Optional.empty();
-        return shared.orElseGet(() -> this.singleCommits.run(this.settings.timeout(), () -> commit(List.of(commit))));
+                ? this.messageCommits.execute(commit, MessageChange.sizeOf(changes)) : Optional.empty();
+        return shared.orElseGet(() -> this.singleCommits.run(() -> commit(List.of(commit))));
     }
 
     /**
@@ -200,11 +201,21 @@ public final class JdbcTransactionalStore implements TransactionalStore {
      * A child with very many keys could not be deleted within the timeout of one
      * transaction.
      */
-    private void shrinkBeforePurge(Commit commit) {
-        boolean more = commit.attachments().purge();
-        while (more && commit.write() instanceof Replace write) {
-            more = this.executor.inTransaction((session) -> this.states.lock(session, write.key(), write.expected())
-                    && this.keys.shrink(session, write.key()));
+    private void shrinkBeforePurge(List<Commit> commits) {
+        List<Replace> purged = commits.stream()
+            .filter((commit) -> commit.attachments().purge())
+            .map(Commit::write)
+            .filter(Replace.class::isInstance)
+            .map(Replace.class::cast)
+            .toList();
+        Set<ChildKey> large = purged.isEmpty() ? Set.of() : this.executor
+            .execute((session) -> this.keys.findLarge(session, purged.stream().map(Replace::key).toList()));
+        for (Replace write : purged) {
+            boolean more = large.contains(write.key());
+            while (more) {
+                more = this.executor.inTransaction((session) -> this.states.lock(session, write.key(), write.expected())
+                        && this.keys.shrink(session, write.key()));
+            }
         }
     }
 
@@ -233,18 +244,29 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         if (!writeInTurn(session, writes, receipts) || !this.messages.apply(session, changes)) {
             return false;
         }
+        purge(session, commits);
+        return true;
+    }
+
+    /** Delete the keys and own messages of deleted children, in shared statements. */
+    private void purge(SqlSession session, List<Commit> commits) throws SQLException {
+        List<ChildKey> rows = new ArrayList<>();
+        Map<KeyId, Receipt> retained = new LinkedHashMap<>();
+        List<Map.Entry<ChildKey, ChildKey>> senders = new ArrayList<>();
         for (Commit commit : commits) {
             if (commit.attachments().purge() && commit.child() != null && commit.write() != null) {
                 // The keys of a stopped child are left to expire, because its next start
                 // gets another row.
                 if (commit.write() instanceof Replace write) {
-                    this.keys.deleteAll(session, write.key());
-                    this.keys.put(session, keysOf(commit, write));
+                    rows.add(write.key());
+                    retained.putAll(keysOf(commit, write));
                 }
-                this.messages.deleteOwn(session, commit.child(), commit.write().key());
+                senders.add(Map.entry(commit.child(), commit.write().key()));
             }
         }
-        return true;
+        this.keys.deleteAll(session, rows);
+        this.keys.put(session, retained);
+        this.messages.deleteOwn(session, senders);
     }
 
     private boolean lockShared(SqlSession session, ChildKey row, Expected expected) throws SQLException {

@@ -5,14 +5,17 @@ import java.sql.Types;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.TextDigest;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore.KeyId;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
@@ -27,7 +30,7 @@ record KeyTable(String table, String hubId, Duration retention) {
 
     private static final List<String> COLUMNS = List.of("id", "hub_id", "arguments", "reply", "received_at");
 
-    private static final int PURGE_SIZE = 1000;
+    private static final Size PURGE_SIZE = Size.of("KeyTable.PURGE_SIZE", 1000);
 
     String id(KeyId key) {
         return TextDigest.hex(this.hubId, key.row().value()) + TextDigest.hex(key.key());
@@ -63,8 +66,27 @@ record KeyTable(String table, String hubId, Duration retention) {
     }
 
     private Sql whereChild(ChildKey row) {
-        return new Sql(" where id between ? and ?", id(new KeyId(row, new UUID(0, 0))),
-                id(new KeyId(row, new UUID(-1, -1))));
+        return whereChildren(List.of(row));
+    }
+
+    private Sql whereChildren(List<ChildKey> rows) {
+        return new Sql(" where ").each(rows, "id between ? and ?", " or ",
+                (row) -> List.of(id(new KeyId(row, new UUID(0, 0))), id(new KeyId(row, new UUID(-1, -1)))));
+    }
+
+    /** Return the children that need {@link #shrink}. */
+    Set<ChildKey> findLarge(SqlSession session, List<ChildKey> rows) throws SQLException {
+        Set<ChildKey> large = new HashSet<>();
+        for (List<ChildKey> part : session.split(rows, (_) -> 0)) {
+            Sql sql = new Sql("");
+            for (int i = 0; i < part.size(); i++) {
+                sql.add(((i > 0) ? " union all " : "") + "(select " + i + " from " + this.table)
+                    .add(whereChild(part.get(i)))
+                    .add(" order by id" + session.dialect().rowAfter(10 * PURGE_SIZE.get()) + ")");
+            }
+            large.addAll(session.query(sql, (found) -> part.get(found.getInt(1))));
+        }
+        return large;
     }
 
     /**
@@ -72,14 +94,18 @@ record KeyTable(String table, String hubId, Duration retention) {
      * whether it had.
      */
     boolean shrink(SqlSession session, ChildKey row) throws SQLException {
-        List<String> last = session.query(new Sql("select id from " + this.table).add(whereChild(row))
-            .add(" order by id" + session.dialect().rowAfter(10 * PURGE_SIZE)), (found) -> found.getString(1));
+        List<String> last = session.query(
+                new Sql("select id from " + this.table).add(whereChild(row))
+                    .add(" order by id" + session.dialect().rowAfter(10 * PURGE_SIZE.get())),
+                (found) -> found.getString(1));
         return !last.isEmpty() && session.update(
                 session.dialect().deleteFrom(this.table).add(whereChild(row)).add(" and id < ?", last.getFirst())) > 0;
     }
 
-    void deleteAll(SqlSession session, ChildKey row) throws SQLException {
-        session.update(session.dialect().deleteFrom(this.table).add(whereChild(row)));
+    void deleteAll(SqlSession session, List<ChildKey> rows) throws SQLException {
+        for (List<ChildKey> part : session.split(rows, (_) -> 0)) {
+            session.update(session.dialect().deleteFrom(this.table).add(whereChildren(part)));
+        }
     }
 
     /**
@@ -91,7 +117,7 @@ record KeyTable(String table, String hubId, Duration retention) {
         List<Map.Entry<String, Long>> expired = session.query(
                 new Sql("select id, received_at from " + this.table
                         + " where hub_id = ? and received_at >= ? and received_at < ? order by hub_id, received_at"
-                        + session.dialect().limit(PURGE_SIZE), this.hubId, floor.get(), before),
+                        + session.dialect().limit(PURGE_SIZE.get()), this.hubId, floor.get(), before),
                 (row) -> Map.entry(row.getString(1), row.getLong(2)));
         List<String> ids = expired.stream().map(Map.Entry::getKey).toList();
         if (!ids.isEmpty()) {
@@ -101,7 +127,7 @@ record KeyTable(String table, String hubId, Duration retention) {
                 .add(" where received_at + 0 < ? and ", before)
                 .in("id", ids));
         }
-        boolean more = ids.size() == PURGE_SIZE;
+        boolean more = ids.size() == PURGE_SIZE.get();
         floor.set(more ? expired.getLast().getValue() : before);
         return more;
     }

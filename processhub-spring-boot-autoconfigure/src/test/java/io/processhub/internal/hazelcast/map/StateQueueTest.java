@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.store.StateCommand;
@@ -42,6 +43,18 @@ class StateQueueTest {
 
     private static StateCommand save(String child) {
         return save(child, 10);
+    }
+
+    @Test
+    void retriesOfALargeBatchShareOperations() {
+        this.queue.send(save("a"));
+        IntStream.range(0, 500)
+            .forEach((i) -> this.queue.send(save("c" + i)).exceptionallyCompose((_) -> this.queue.send(save("c" + i))));
+        respond(0);
+
+        this.responses.get(1).completeExceptionally(new IllegalStateException("one of them"));
+
+        assertThat(this.batches).hasSize(2 + 16);
     }
 
     private void respond(int batch) {

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 
 /**
@@ -20,7 +21,7 @@ import io.processhub.internal.time.Time;
  */
 final class MessageFloors {
 
-    private static final int MAX_FLOORS = 100_000;
+    private static final Size MAX_FLOORS = Size.of("MessageFloors.MAX_FLOORS", 100_000);
 
     /** A floor is raised at most this often, because that takes a query. */
     private static final long RAISE_INTERVAL = Duration.ofMillis(500).toNanos();
@@ -76,7 +77,7 @@ final class MessageFloors {
                     + first.formatted("due_at", "due_at between 1 and wanted.time - 1 and seq > wanted.settled")
                     + ") from ", settled + 1, Math.max(1, now), now)
                 .add(wanted(outdated, outdated.stream().map(found::get).toList()));
-            if (this.floors.size() > MAX_FLOORS) {
+            if (this.floors.size() > MAX_FLOORS.get()) {
                 this.floors.clear();
             }
             session.query(sql, (row) -> found.put(row.getString(1), Objects.requireNonNull(found.get(row.getString(1)))

@@ -177,6 +177,12 @@ final class PostgresDialect implements Dialect {
         return "cast(extract(epoch from clock_timestamp()) * 1000 as bigint)";
     }
 
+    /** A whole batch of the hub fits, within the driver's limit of parameters. */
+    @Override
+    public int maxRows() {
+        return 1000;
+    }
+
     @Override
     public String inIndexOrder() {
         return "set local enable_sort = off; ";

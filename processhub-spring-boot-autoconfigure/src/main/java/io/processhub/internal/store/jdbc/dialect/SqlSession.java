@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,8 @@ public class SqlSession {
 
     /** Stays below MariaDB's default packet limit even if every byte is escaped. */
     private static final int MAX_BYTES = 4 << 20;
+
+    private static final Size MAX_ROWS = Size.of("SqlSession.MAX_ROWS", 1000);
 
     private final Connection connection;
 
@@ -141,7 +144,8 @@ public class SqlSession {
         long bytes = 0;
         for (T row : rows) {
             bytes += size.applyAsInt(row);
-            if (parts.isEmpty() || parts.getLast().size() == this.dialect.maxRows() || bytes > MAX_BYTES) {
+            if (parts.isEmpty() || parts.getLast().size() >= Math.min(this.dialect.maxRows(), MAX_ROWS.get())
+                    || bytes > MAX_BYTES) {
                 parts.add(new ArrayList<>());
                 bytes = size.applyAsInt(row);
             }

@@ -20,6 +20,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 import javax.sql.DataSource;
@@ -67,6 +68,8 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     private int preparing;
 
     private Object currentTarget = "";
+
+    private final AtomicLong responses = new AtomicLong();
 
     private volatile boolean closed;
 
@@ -285,6 +288,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     /** Return how long the server has recently taken to respond, or zero. */
     Duration latency() {
         return this.primary.latency();
+    }
+
+    /** Return the counter of the responses on all connections. */
+    AtomicLong responses() {
+        return this.responses;
     }
 
     /** Reuse none of the current connections, including those that are borrowed. */

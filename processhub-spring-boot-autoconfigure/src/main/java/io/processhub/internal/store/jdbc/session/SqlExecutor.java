@@ -14,6 +14,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 import javax.sql.DataSource;
 
@@ -80,7 +81,8 @@ public final class SqlExecutor {
     /** How long the last commit took, in nanoseconds. */
     private volatile long commitTime;
 
-    private volatile long respondedAt = Time.nanos();
+    /** Shared by all users of the hub's own pool. */
+    private final AtomicLong responses;
 
     private volatile Outage outage = new Outage("", Time.nanos());
 
@@ -118,6 +120,7 @@ public final class SqlExecutor {
         this.database = database;
         this.limit = limit;
         this.workLimit = workLimit;
+        this.responses = (database instanceof HubConnectionPool pool) ? pool.responses() : new AtomicLong();
     }
 
     /**
@@ -173,7 +176,7 @@ public final class SqlExecutor {
                     + " (processhub.durability.time-limit)"
                     + Optional.ofNullable(this.dialect).map(Dialect::timeoutHint).orElse("");
             // One slow operation must not fail the others.
-            if (Time.since(this.respondedAt).compareTo(this.limit.dividedBy(2)) > 0) {
+            if (Time.since(operation.respondedAt).compareTo(this.limit.dividedBy(2)) > 0) {
                 pause(reason, PAUSE_AFTER_TIMEOUT);
             }
             throw operation.failure(reason);
@@ -258,6 +261,11 @@ public final class SqlExecutor {
 
         private final Duration commitGrace;
 
+        private long seenResponses = SqlExecutor.this.responses.get();
+
+        /** When the waiting thread last saw a response to any operation. */
+        private long respondedAt = Time.nanos();
+
         /**
          * Create an operation.
          * @param commitGrace how much longer to wait for a commit that has been sent, to
@@ -276,7 +284,7 @@ public final class SqlExecutor {
         }
 
         private void responded() {
-            SqlExecutor.this.respondedAt = Time.nanos();
+            SqlExecutor.this.responses.incrementAndGet();
             beginStep();
         }
 
@@ -375,7 +383,16 @@ public final class SqlExecutor {
             }
         }
 
+        /** The hub's pool serves its borrowers in order, so any response is progress. */
         synchronized Duration timeout() {
+            long responses = SqlExecutor.this.responses.get();
+            if (responses != this.seenResponses) {
+                this.seenResponses = responses;
+                this.respondedAt = Time.nanos();
+                if (connection() == null && SqlExecutor.this.database instanceof HubConnectionPool) {
+                    beginStep();
+                }
+            }
             return ((connection() != null) ? SqlExecutor.this.workLimit : SqlExecutor.this.limit)
                 .plus((this.commits.get() > 0) ? this.commitGrace : Duration.ZERO);
         }

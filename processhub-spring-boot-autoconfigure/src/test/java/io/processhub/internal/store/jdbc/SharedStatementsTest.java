@@ -1,0 +1,92 @@
+package io.processhub.internal.store.jdbc;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import io.processhub.ChildKey;
+import io.processhub.durability.DurableTables;
+import io.processhub.durability.JdbcRegistryStore;
+import io.processhub.internal.store.Attachments;
+import io.processhub.internal.store.ConditionalEntityStore.Expected;
+import io.processhub.internal.store.ConditionalEntityStore.Replace;
+import io.processhub.internal.store.TransactionalStore.Commit;
+import io.processhub.runtime.EntityStore;
+import io.processhub.support.DatabaseEndpoint;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** The round trips of a batch do not grow with its size. */
+@Tag("extended")
+class SharedStatementsTest {
+
+    private static final DurableTables TABLES = new DurableTables(DurableTables.PREFIX);
+
+    @AutoClose
+    private final TestDatabase server = TestDatabase.postgres();
+
+    @Test
+    void concurrentStartsAreStoredByASlowDatabase() throws IOException {
+        TABLES.create(this.server.database());
+        try (DatabaseEndpoint endpoint = new DatabaseEndpoint(this.server.url())) {
+            JdbcRegistryStore store = new JdbcRegistryStore(new DriverManagerDataSource(endpoint.url()), TABLES, "hub",
+                    Set.of(), Duration.ofSeconds(9));
+            endpoint.delayResponses(Duration.ofMillis(100));
+
+            IntStream.range(0, 128)
+                .mapToObj(
+                        (bucket) -> CompletableFuture
+                            .runAsync(
+                                    () -> store.save(bucket,
+                                            List.of(JdbcRegistryContract.row("c" + bucket, 1, 1, 1, 0)), List.of()),
+                                    Thread::startVirtualThread))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+            assertThat(store.load(77)).map((row) -> row.key().value()).containsExactly("c77");
+        }
+    }
+
+    @Test
+    void manyDeletionsTakeAsManyRoundTripsAsOne() throws IOException {
+        TABLES.createForTransactions(this.server.database());
+        this.server.jdbc()
+            .execute("insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version)"
+                    + " select 'hub', n, 1, 0 from generate_series(0, 1001) n");
+        try (FreezingRelay relay = new FreezingRelay(this.server.url());
+                SingleConnectionDataSource database = new SingleConnectionDataSource(relay.url(), true)) {
+            JdbcTransactionalStore store = new JdbcTransactionalStore(database, TABLES, "hub",
+                    new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
+                            Duration.ofDays(1), InstantSource.system()));
+            delete(store, relay, IntStream.of(0));
+
+            int one = delete(store, relay, IntStream.of(1));
+
+            assertThat(delete(store, relay, IntStream.range(2, 1002))).isEqualTo(one);
+        }
+    }
+
+    private static int delete(JdbcTransactionalStore store, FreezingRelay relay, IntStream entities) {
+        int before = relay.trips();
+        assertThat(store.commit(entities.mapToObj((i) -> ChildKey.of(Integer.toString(i)))
+            .map((key) -> new Commit(key,
+                    new Replace(key, new Expected(1, 0, 0), new EntityStore.Entry(1, 1, null, null)),
+                    new Attachments(Map.of(), List.of(), true)))
+            .toList())).isTrue();
+        return relay.trips() - before;
+    }
+
+}
