@@ -32,7 +32,7 @@ public interface ChildTable extends RegistryStore {
 
     Map<ChildKey, ChildRecord> find(List<ChildKey> keys);
 
-    /** Load several buckets with one query. */
+    /** Load several buckets with one query, for a periodic comparison. */
     List<ChildRecord> load(Set<Integer> buckets);
 
     /**

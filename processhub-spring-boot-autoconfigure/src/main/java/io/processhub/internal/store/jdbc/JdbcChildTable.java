@@ -229,16 +229,20 @@ public final class JdbcChildTable implements ChildTable {
 
     @Override
     public List<ChildRecord> load(Set<Integer> buckets) {
-        return loadByBucket(List.copyOf(buckets)).values().stream().flatMap(List::stream).toList();
+        return this.executor.poll((session) -> session.query(select(List.copyOf(buckets)), ChildColumns::read));
     }
 
     private Map<Integer, List<ChildRecord>> loadByBucket(List<Integer> buckets) {
         return this.executor
-            .execute((session) -> session.query(new Sql("select * from " + this.table).add(whereBucketIn(buckets)),
+            .execute((session) -> session.query(select(buckets),
                     (row) -> Map.entry(row.getInt("bucket"), ChildColumns.read(row))))
             .stream()
             .collect(Collectors.groupingBy(Map.Entry::getKey,
                     Collectors.mapping(Map.Entry::getValue, Collectors.toUnmodifiableList())));
+    }
+
+    private Sql select(List<Integer> buckets) {
+        return new Sql("select * from " + this.table).add(whereBucketIn(buckets));
     }
 
     private Sql whereBucketIn(List<Integer> buckets) {

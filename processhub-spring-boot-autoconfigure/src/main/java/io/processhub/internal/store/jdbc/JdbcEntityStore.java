@@ -102,7 +102,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
 
     @Override
     public List<Map.Entry<ChildKey, Long>> scanEmpty(String after, int limit) {
-        return this.executor.execute((session) -> session.query(new Sql(session.dialect().inIndexOrder()
+        return this.executor.poll((session) -> session.query(new Sql(session.dialect().inIndexOrder()
                 + "select child_key, case when alarm_at is null and (content is null or content = ?) then epoch else 0 end from "
                 + session.dialect().byPrimaryKey(this.table)
                 + " where hub_id = ? and child_key > ? order by hub_id, child_key" + session.dialect().limit(limit),
@@ -248,7 +248,7 @@ public final class JdbcEntityStore implements ConditionalEntityStore {
     @Override
     public List<DueAlarm> findOldestDue(Instant now, @Nullable DueAlarm after, int limit) {
         long from = (after != null) ? after.time().toEpochMilli() : Long.MIN_VALUE;
-        return this.executor.execute((session) -> {
+        return this.executor.poll((session) -> {
             // With outdated statistics, the database would read and sort a whole backlog
             // for each page.
             String select = session.dialect().inIndexOrder() + "select alarm_at, child_key from "

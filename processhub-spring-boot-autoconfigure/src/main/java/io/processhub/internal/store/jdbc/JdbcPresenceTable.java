@@ -24,7 +24,7 @@ public record JdbcPresenceTable(SqlExecutor executor, String table, String hubId
     public void write(Entry entry) {
         Object[] values = { (entry.address() + " " + entry.node()).getBytes(StandardCharsets.UTF_8), scope(),
                 entry.id() };
-        this.executor.execute((session) -> {
+        this.executor.poll((session) -> {
             session.skipFlush();
             String now = session.dialect().millis();
             // No other process can use an in-memory database.
@@ -39,7 +39,7 @@ public record JdbcPresenceTable(SqlExecutor executor, String table, String hubId
 
     @Override
     public List<Row> read() {
-        return this.executor.execute((session) -> session.query(new Sql("select child_key, content, version, "
+        return this.executor.poll((session) -> session.query(new Sql("select child_key, content, version, "
                 + session.dialect().millis() + " from " + this.table + " where hub_id = ?", scope()), (row) -> {
                     List<String> parts = List.of(new String(row.getBytes(2), StandardCharsets.UTF_8).split(" ", 2));
                     return new Row(new Entry(row.getString(1), parts.getFirst(), parts.getLast(), false, ""),

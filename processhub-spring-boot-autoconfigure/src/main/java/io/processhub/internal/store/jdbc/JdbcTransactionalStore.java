@@ -339,8 +339,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         if (this.messages.longSnapshot() == null) {
             this.keyFloor.set(Long.MIN_VALUE);
         }
-        boolean moreKeys = this.executor.execute((session) -> this.keys.purge(session, this.keyFloor, now));
-        return this.executor.execute((session) -> this.messages.purge(session, now - keyRetention().toMillis()))
+        boolean moreKeys = this.executor.poll((session) -> this.keys.purge(session, this.keyFloor, now));
+        return this.executor.poll((session) -> this.messages.purge(session, now - keyRetention().toMillis()))
                 || moreKeys;
     }
 

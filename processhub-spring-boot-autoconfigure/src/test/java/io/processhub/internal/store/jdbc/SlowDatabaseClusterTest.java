@@ -17,6 +17,7 @@ import io.processhub.ChildContext;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.HubScheduled;
+import io.processhub.Member;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.State;
 import io.processhub.support.Counters;
@@ -76,6 +77,9 @@ class SlowDatabaseClusterTest {
     @CsvSource({ "50,1", "300,1", "600,1", "2000,1", "50,3", "300,3", "600,3", "1200,3", "2000,3" })
     void allWorkContinues(long millis, int members) {
         List<ProcessHubTemplate> hubs = this.cluster.startAll(members, Application.class);
+        // A join that is not complete would move entities later.
+        await().until(() -> hubs.stream()
+            .allMatch((hub) -> hub.quorum().required() == members && hub.members().stream().allMatch(Member::isUp)));
         call(hubs, 1);
         List<Long> before = sessions();
         int opened = this.endpoint.connections();

@@ -28,6 +28,7 @@ import javax.sql.DataSource;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.RunningClock;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -35,10 +36,10 @@ import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 
 /**
- * The connections that only the stores of one hub use. They are opened on demand, and a
- * borrower takes whichever is ready first: a returned, a checked or a new one. HikariCP
- * does not suit this job: it waits up to 5 s between attempts to connect, so writes would
- * resume long after a database restart. Thread-safe.
+ * The connections that only the stores of one hub use. They are opened on demand, with
+ * one to spare, and a borrower takes whichever is ready first: a returned, a checked or a
+ * new one. HikariCP does not suit this job: it waits up to 5 s between attempts to
+ * connect, so writes would resume long after a database restart. Thread-safe.
  */
 public final class HubConnectionPool extends AbstractDataSource implements AutoCloseable {
 
@@ -67,9 +68,14 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     /** The connections that are being opened or checked. */
     private int preparing;
 
+    /** After a failure, the server may have no connection to spare. */
+    private long nextSpare = Time.nanos();
+
     private Object currentTarget = "";
 
     private final AtomicLong responses = new AtomicLong();
+
+    private final Semaphore polls;
 
     private volatile boolean closed;
 
@@ -100,6 +106,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         this.driver = driver;
         this.target = target;
         this.settings = settings;
+        this.polls = new Semaphore(Math.max(1, settings.size() / 2), true);
     }
 
     /** Borrow a connection, waiting until one is free or the thread is interrupted. */
@@ -142,6 +149,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             while (progress && !this.waiting.isEmpty()) {
                 progress = serveNext(unwanted);
             }
+            if (this.idle.isEmpty() && this.preparing == 0 && this.total > 0 && this.total < this.settings.size()
+                    && unwanted.isEmpty() && !this.closed && Time.hasPassed(this.nextSpare)) {
+                // On a slow database, a login takes longer than a call may wait.
+                startLogin();
+            }
             while (!this.idle.isEmpty() && (this.closed || this.total - unwanted.size() > this.settings.size())) {
                 unwanted.add(this.idle.removeLast());
             }
@@ -151,8 +163,12 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private boolean serveNext(List<Pooled> unwanted) {
         Pooled next = this.idle.peek();
-        if (next != null && (!next.target().equals(this.currentTarget) || next.tracked().isOutdated()
-                || next.tracked().isOlderThan(this.settings.maxLifetime()))) {
+        if (next != null && (!next.target().equals(this.currentTarget) || next.tracked().isOutdated())) {
+            return unwanted.add(this.idle.remove());
+        }
+        // One at a time, because connections that were opened together expire together.
+        if (next != null && this.preparing == 0 && next.tracked().isOlderThan(this.settings.maxLifetime())) {
+            startLogin();
             return unwanted.add(this.idle.remove());
         }
         if (next != null && !next.tracked().needsCheck()) {
@@ -161,11 +177,22 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         if (this.preparing >= this.waiting.size() || next == null && this.total >= this.settings.size()) {
             return false;
         }
-        Object current = this.currentTarget;
-        THREADS.start((next != null) ? () -> check(next) : () -> logIn(current));
-        this.total += (this.idle.poll() == null) ? 1 : 0;
-        this.preparing++;
+        if (next == null) {
+            startLogin();
+        }
+        else {
+            THREADS.start(() -> check(next));
+            this.idle.remove();
+            this.preparing++;
+        }
         return true;
+    }
+
+    private void startLogin() {
+        Object current = this.currentTarget;
+        THREADS.start(() -> logIn(current));
+        this.total++;
+        this.preparing++;
     }
 
     private void discard(List<Pooled> unwanted) {
@@ -255,6 +282,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     private void failed(@Nullable Throwable cause) {
         update(() -> {
             this.total--;
+            this.nextSpare = Time.after(this.settings.timeout());
             if (--this.preparing < this.waiting.size() && cause != null) {
                 this.waiting.remove().completeExceptionally(cause);
             }
@@ -288,6 +316,11 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     /** Return how long the server has recently taken to respond, or zero. */
     Duration latency() {
         return this.primary.latency();
+    }
+
+    /** Return the permits that limit polls to half of the connections. */
+    Semaphore polls() {
+        return this.polls;
     }
 
     /** Return the counter of the responses on all connections. */

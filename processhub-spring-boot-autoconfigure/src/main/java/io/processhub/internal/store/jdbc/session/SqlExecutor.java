@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -163,9 +164,33 @@ public final class SqlExecutor {
         return execute(work, new Operation(true, Duration.ZERO));
     }
 
+    /**
+     * Run periodic work as {@link #execute} does, but leave connections to the calls. On
+     * a slow database, polls would otherwise occupy all of them.
+     */
+    public <T> T poll(Work<T> work) {
+        if (!(this.database instanceof HubConnectionPool pool)) {
+            return execute(work);
+        }
+        Operation operation = new Operation(true, Duration.ZERO);
+        return await(operation, () -> {
+            pool.polls().acquire();
+            try {
+                return operation.runWithRetry(work);
+            }
+            finally {
+                pool.polls().release();
+            }
+        });
+    }
+
     private <T> T execute(Work<T> work, Operation operation) {
+        return await(operation, () -> operation.runWithRetry(work));
+    }
+
+    private <T> T await(Operation operation, Callable<T> task) {
         this.outage.requireEnded();
-        Future<T> result = this.threads.submit(() -> operation.runWithRetry(work));
+        Future<T> result = this.threads.submit(task);
         try {
             return operation.await(result, operation::timeout);
         }
