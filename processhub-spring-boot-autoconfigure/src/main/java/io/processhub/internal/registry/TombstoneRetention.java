@@ -43,6 +43,8 @@ public final class TombstoneRetention {
 
     private boolean longer;
 
+    private boolean warned;
+
     /**
      * Create an instance.
      * @param usual how long tombstones are retained while no member is missing
@@ -77,10 +79,12 @@ public final class TombstoneRetention {
         boolean missed = this.member.now().isBefore(this.member.membership().lastArrival().plus(this.usual))
                 || missesMember() || !this.missing.isEmpty();
         boolean fits = this.view.tombstones() <= MAX_TOMBSTONES;
-        if (this.longer && !fits && missesMember() && this.member.isOldest()) {
+        boolean overflows = !fits && missesMember();
+        if (overflows && !this.warned && this.member.isOldest()) {
             this.member.warn("More than " + MAX_TOMBSTONES + " stopped children are remembered while a member is"
                     + " missing. The older ones are forgotten, and that member may start them again if it returns.");
         }
+        this.warned = overflows;
         this.longer = missed && fits;
     }
 
