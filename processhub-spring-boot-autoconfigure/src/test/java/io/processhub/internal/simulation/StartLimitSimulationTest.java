@@ -82,8 +82,11 @@ class StartLimitSimulationTest {
         awaitRunning(KEYS.size());
         this.simulation.network().delayRule((from, to, _) -> Duration.ofMillis(to.equals(from.address()) ? 0 : 300));
         join(1);
-        pass(60_000);
-        assertThat(this.simulation.alive().getLast().running()).hasSizeGreaterThan(KEYS.size() / 5);
+        pass(30_000);
+        SimNode joined = this.simulation.alive().getLast();
+        assertThat(KEYS.stream().filter((key) -> ScenarioCluster.owner(key, joined.members()).equals(joined.id())))
+            .isNotEmpty()
+            .allMatch(joined.running()::containsKey);
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -19,7 +20,6 @@ import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.operation.GetEntryViewOperation;
 import com.hazelcast.map.impl.proxy.MapProxyImpl;
 import com.hazelcast.spi.impl.NodeEngine;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Runs Hazelcast entry processors without blocking. Every callback on a Hazelcast future
@@ -66,15 +66,15 @@ public final class MapOperations {
     /**
      * Read a key on each member that holds a synchronous backup of it. Nothing is loaded
      * from a map store.
-     * @return a future for each backup, with {@code null} if it lacks the key
+     * @return a future for each backup, with an empty result if it lacks the key
      */
-    public static <V> List<CompletableFuture<@Nullable V>> readBackups(IMap<?, V> map, Object key) {
+    public static <V> List<CompletableFuture<Optional<V>>> readBackups(IMap<?, V> map, Object key) {
         MapProxyImpl<?, ?> proxy = (MapProxyImpl<?, ?>) map;
         NodeEngine node = proxy.getNodeEngine();
         Data data = node.toData(key);
         IPartition partition = node.getPartitionService()
             .getPartition(node.getPartitionService().getPartitionId(data), false);
-        List<CompletableFuture<@Nullable V>> values = new ArrayList<>();
+        List<CompletableFuture<Optional<V>>> values = new ArrayList<>();
         for (int replica = 1; replica <= node.getConfig().findMapConfig(map.getName()).getBackupCount(); replica++) {
             if (partition.getReplicaAddress(replica) != null) {
                 values.add(node.getOperationService()
@@ -83,8 +83,9 @@ public final class MapOperations {
                     .setAsync()
                     .setReplicaIndex(replica)
                     .setTryCount(1)
-                    .<@Nullable EntryView<?, ?>>invoke()
-                    .<@Nullable V>thenApplyAsync((entry) -> (entry != null) ? node.<V>toObject(entry.getValue()) : null,
+                    .<EntryView<?, ?>>invoke()
+                    .thenApplyAsync(
+                            (entry) -> Optional.ofNullable(entry).map((found) -> node.<V>toObject(found.getValue())),
                             Thread::startVirtualThread));
             }
         }

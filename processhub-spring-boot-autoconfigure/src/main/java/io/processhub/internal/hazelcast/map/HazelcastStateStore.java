@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
@@ -236,8 +235,8 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
     }
 
     private static boolean lacksAcknowledgment(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-            .anyMatch(IndeterminateOperationStateException.class::isInstance);
+        Throwable cause = failure.getCause();
+        return failure instanceof IndeterminateOperationStateException || cause != null && lacksAcknowledgment(cause);
     }
 
 }

@@ -9,6 +9,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -90,12 +91,12 @@ final class StateMap implements EntityCatalog {
         long end = Time.after(timeout);
         try {
             IMap<StateKey, StateEntry> map = this.hazelcast.getMap(this.name);
-            Map<StateCommand, List<CompletableFuture<@Nullable StateEntry>>> reads = new IdentityHashMap<>();
+            Map<StateCommand, List<CompletableFuture<Optional<StateEntry>>>> reads = new IdentityHashMap<>();
             writes.forEach((write) -> reads.put(write, MapOperations.readBackups(map, new StateKey(write.key()))));
             Map<ChildKey, StateCopy> responses = new HashMap<>();
             for (StateCommand write : writes) {
-                for (CompletableFuture<@Nullable StateEntry> read : Objects.requireNonNull(reads.get(write))) {
-                    StateEntry entry = read.get(end - Time.nanos(), TimeUnit.NANOSECONDS);
+                for (CompletableFuture<Optional<StateEntry>> read : Objects.requireNonNull(reads.get(write))) {
+                    StateEntry entry = read.get(end - Time.nanos(), TimeUnit.NANOSECONDS).orElse(null);
                     if (entry == null || !isResultOf(write, entry.copy())) {
                         return null;
                     }
