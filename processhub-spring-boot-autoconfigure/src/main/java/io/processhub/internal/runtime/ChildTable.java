@@ -32,7 +32,7 @@ public interface ChildTable extends RegistryStore {
 
     Map<ChildKey, ChildRecord> find(List<ChildKey> keys);
 
-    /** Load several buckets with one query, for a periodic comparison. */
+    /** Load several buckets with one query. */
     List<ChildRecord> load(Set<Integer> buckets);
 
     /**

@@ -1,17 +1,26 @@
 package io.processhub.internal.hazelcast.map;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import com.hazelcast.map.MapStore;
+import io.processhub.ChildRecord;
 import io.processhub.hazelcast.map.StoreRefusal;
+import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.runtime.ChildTable;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * A write-through map store for the registry. A change is persisted before it is applied,
@@ -25,7 +34,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegistryMapStore implements MapStore<Integer, RegistryBucket> {
 
+    /**
+     * Longer than a scan takes to request all buckets, and short enough to be current.
+     */
+    private static final Duration READ_AHEAD_VALIDITY = Duration.ofSeconds(2);
+
+    private static final Logger log = EscapingLogger.of(RegistryMapStore.class);
+
     private final RegistryStore store;
+
+    /** The buckets that the first load has read too. Each serves one load. */
+    private final Map<Integer, List<ChildRecord>> readAhead = new ConcurrentHashMap<>();
+
+    private boolean hasReadAhead;
 
     private final MergeWrites mergeWrites = new MergeWrites();
 
@@ -36,14 +57,40 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
     @Override
     public RegistryBucket load(Integer bucket) {
         try {
-            return RegistryBucket.stored(this.store.load(bucket)
-                .stream()
+            return RegistryBucket.stored(read(bucket).stream()
                 .map((row) -> DurableRecords.recovered(row.spec(), row.epoch(), row.version(), row.startId(),
                         row.removedAt(), row.revision()))
                 .toList());
         }
         catch (NotStoredException ex) {
             throw new StoreRefusal(String.valueOf(ex.getMessage()));
+        }
+    }
+
+    private List<ChildRecord> read(int bucket) {
+        readAheadOnce();
+        List<ChildRecord> known = this.readAhead.remove(bucket);
+        return (known != null) ? known : this.store.load(bucket);
+    }
+
+    /**
+     * A new cluster needs all buckets. On a slow database, its first starts would time
+     * out behind their queries.
+     */
+    private synchronized void readAheadOnce() {
+        if (!this.hasReadAhead && this.store instanceof ChildTable table) {
+            this.hasReadAhead = true;
+            Set<Integer> all = IntStream.range(0, ChildTable.BUCKETS).boxed().collect(Collectors.toSet());
+            try {
+                Map<Integer, List<ChildRecord>> rows = table.load(all)
+                    .stream()
+                    .collect(Collectors.groupingBy((row) -> ChildTable.bucketOf(row.key())));
+                all.forEach((bucket) -> this.readAhead.put(bucket, rows.getOrDefault(bucket, List.of())));
+                Scheduler.SHARED.after(READ_AHEAD_VALIDITY, this.readAhead::clear);
+            }
+            catch (RuntimeException ex) {
+                log.debug("Failed to load all registry buckets at once; loading them separately.", ex);
+            }
         }
     }
 

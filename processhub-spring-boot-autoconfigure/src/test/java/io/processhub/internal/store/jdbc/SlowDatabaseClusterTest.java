@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.annotation.Import;
 
@@ -99,6 +100,21 @@ class SlowDatabaseClusterTest {
             .hasSizeLessThanOrEqualTo(members);
         assertThat(this.endpoint.connections() - opened).as("new sessions")
             .isLessThanOrEqualTo(members * (5 + (int) Duration.between(begin, Instant.now()).toSeconds() / 10));
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = { 600, 2000 })
+    void aMemberStartsOnASlowDatabase(long millis) {
+        this.cluster.startAll(1, Application.class);
+        this.cluster.close();
+        this.endpoint.delayResponses(Duration.ofMillis(millis));
+
+        List<ProcessHubTemplate> hubs = this.cluster.startAll(1, Application.class,
+                "processhub.durability.initialize-schema=never");
+
+        call(hubs, 3);
+        assertThat(activations).doesNotHaveDuplicates();
     }
 
     @Test

@@ -36,10 +36,10 @@ import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 
 /**
- * The connections that only the stores of one hub use. They are opened on demand, with
- * one to spare, and a borrower takes whichever is ready first: a returned, a checked or a
- * new one. HikariCP does not suit this job: it waits up to 5 s between attempts to
- * connect, so writes would resume long after a database restart. Thread-safe.
+ * The connections that only the stores of one hub use. The first use opens them all, and
+ * a borrower takes whichever is ready first: a returned, a checked or a new one. HikariCP
+ * does not suit this job: it waits up to 5 s between attempts to connect, so writes would
+ * resume long after a database restart. Thread-safe.
  */
 public final class HubConnectionPool extends AbstractDataSource implements AutoCloseable {
 
@@ -69,7 +69,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     private int preparing;
 
     /** After a failure, the server may have no connection to spare. */
-    private long nextSpare = Time.nanos();
+    private long nextRefill = Time.nanos();
 
     private Object currentTarget = "";
 
@@ -149,8 +149,8 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             while (progress && !this.waiting.isEmpty()) {
                 progress = serveNext(unwanted);
             }
-            if (this.idle.isEmpty() && this.preparing == 0 && this.total > 0 && this.total < this.settings.size()
-                    && unwanted.isEmpty() && !this.closed && Time.hasPassed(this.nextSpare)) {
+            if (this.preparing == 0 && this.total > 0 && this.total < this.settings.size() && unwanted.isEmpty()
+                    && !this.closed && Time.hasPassed(this.nextRefill)) {
                 // On a slow database, a login takes longer than a call may wait.
                 startLogin();
             }
@@ -282,7 +282,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     private void failed(@Nullable Throwable cause) {
         update(() -> {
             this.total--;
-            this.nextSpare = Time.after(this.settings.timeout());
+            this.nextRefill = Time.after(this.settings.timeout());
             if (--this.preparing < this.waiting.size() && cause != null) {
                 this.waiting.remove().completeExceptionally(cause);
             }
