@@ -27,6 +27,8 @@ final class LoadShedding {
 
     private static final int OVERLOADED_WINDOWS = 2;
 
+    private static final int SMOOTHING = 32;
+
     /**
      * The children with a call beyond the limit, which keeps a busy child from displacing
      * the others.
@@ -46,7 +48,11 @@ final class LoadShedding {
 
     private int overloadedWindows;
 
-    private long fastest = Long.MAX_VALUE;
+    /**
+     * The smoothed duration of the calls that found few others pending. A method that has
+     * become slower lowers the limit only until calls are measured here again.
+     */
+    private long usualDuration;
 
     /**
      * The number of pending calls from which further ones are rejected, or 0 if none are.
@@ -103,17 +109,19 @@ final class LoadShedding {
             this.window.rejected++;
             return null;
         }
-        this.pending++;
+        // The lowest limit and the exempt children together admit this many.
+        boolean unqueued = this.pending++ < 2 * MIN_PENDING;
         this.threads += ownThread;
-        return (end) -> ended(beyond ? key : null, ownThread, end - now, timeout);
+        return (end) -> ended(beyond ? key : null, ownThread, unqueued, end - now, timeout);
     }
 
-    private synchronized void ended(@Nullable ChildKey exempted, int ownThread, long duration, long timeout) {
+    private synchronized void ended(@Nullable ChildKey exempted, int ownThread, boolean unqueued, long duration,
+            long timeout) {
         this.pending--;
         this.threads -= ownThread;
         this.exempt.remove(exempted);
         if (duration < timeout) {
-            this.fastest = Math.min(this.fastest, duration);
+            this.usualDuration += unqueued ? (duration - this.usualDuration) / SMOOTHING : 0;
             this.window.completed++;
             this.window.late += (duration > timeout / 4) ? 1 : 0;
         }
@@ -129,10 +137,10 @@ final class LoadShedding {
                 && this.pending > rate * last.longestTimeout;
         this.overloadedWindows = overloaded ? this.overloadedWindows + 1 : 0;
         boolean continues = last.rejected > 0 && this.pending > 0;
+        double horizon = Math.min(Math.min(WINDOW, last.longestTimeout / 4) + 1.5 * this.usualDuration,
+                0.9 * last.longestTimeout);
         this.limit = (continues || this.overloadedWindows >= OVERLOADED_WINDOWS)
-                ? (int) Math.clamp(rate * (Math.min(WINDOW, last.longestTimeout / 4) + 1.5 * this.fastest), MIN_PENDING,
-                        (double) this.crowd)
-                : 0;
+                ? (int) Math.clamp(rate * horizon, MIN_PENDING, (double) this.crowd) : 0;
         this.window = new Window(now);
     }
 

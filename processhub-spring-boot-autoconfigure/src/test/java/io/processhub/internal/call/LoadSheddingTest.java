@@ -119,4 +119,17 @@ class LoadSheddingTest {
         assertThat(this.rejected).isZero();
     }
 
+    @ParameterizedTest
+    @CsvSource({ "2600, 8000", "3000, 9000", "4000, 8000" })
+    void methodThatHasBecomeSlowerRegainsItsRate(long shortest, long longest) {
+        this.duration = () -> 200;
+        run(5, 1, true);
+        Random random = new Random(1);
+        this.duration = () -> random.nextLong(shortest, longest);
+        run(180, 1, true);
+        this.rejected = 0;
+        run(20, 1, true);
+        assertThat(this.rejected).isZero();
+    }
+
 }
