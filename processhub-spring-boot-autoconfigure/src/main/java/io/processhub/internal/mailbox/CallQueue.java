@@ -2,12 +2,15 @@ package io.processhub.internal.mailbox;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,9 @@ final class CallQueue {
 
     private Deque<Entry> entries = NONE;
 
+    /** The IDs of the entries. Each waiting child probes, so a probe must not search. */
+    private Set<String> ids = Collections.emptySet();
+
     private long bytes;
 
     /**
@@ -38,8 +44,7 @@ final class CallQueue {
         this.monitor = monitor;
     }
 
-    private record Entry(MailboxWork call, long bytes) {
-
+    private record Entry(MailboxWork call, @Nullable String id, long bytes) {
     }
 
     /**
@@ -59,17 +64,19 @@ final class CallQueue {
                 this.earliestDeadline = call.deadline();
             }
             this.entries = isEmpty() ? new ArrayDeque<>(2) : this.entries;
-            this.entries.add(new Entry(call, size));
+            String id = call.id();
+            this.ids = (id != null) ? LazyCollections.with(this.ids, id) : this.ids;
+            this.entries.add(new Entry(call, id, size));
         }
         return rejection;
     }
 
-    /** Add a call ahead of all others, whatever the limits. */
-    void addFirst(MailboxWork call) {
+    /** Add a message ahead of all calls, whatever the limits. */
+    void addFirst(MessageAttempt call) {
         long size = call.size();
         count(size);
         this.entries = isEmpty() ? new ArrayDeque<>(2) : this.entries;
-        this.entries.addFirst(new Entry(call, size));
+        this.entries.addFirst(new Entry(call, null, size));
     }
 
     /**
@@ -118,7 +125,13 @@ final class CallQueue {
     }
 
     void removeFirst() {
-        count(-this.entries.remove().bytes());
+        release(this.entries.remove());
+    }
+
+    private void release(Entry entry) {
+        count(-entry.bytes());
+        String id = entry.id();
+        this.ids = (id != null) ? LazyCollections.without(this.ids, id) : this.ids;
     }
 
     /** Drop expired calls. Their callers have timed out and expect no response. */
@@ -136,7 +149,7 @@ final class CallQueue {
             Entry entry = this.entries.remove();
             if (condition.test(entry.call())) {
                 removed.add(entry.call());
-                count(-entry.bytes());
+                release(entry);
             }
             else {
                 this.entries.add(entry);
@@ -145,8 +158,8 @@ final class CallQueue {
         return removed;
     }
 
-    boolean contains(Predicate<MailboxWork> condition) {
-        return this.entries.stream().map(Entry::call).anyMatch(condition);
+    boolean contains(String id) {
+        return this.ids.contains(id);
     }
 
     boolean isEmpty() {

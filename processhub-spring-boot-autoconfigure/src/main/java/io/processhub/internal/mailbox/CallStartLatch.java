@@ -21,8 +21,8 @@ final class CallStartLatch {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Replaces {@link #READY_TIMEOUT} for a child type that has already failed to signal
-     * readiness in time.
+     * Replaces {@link #READY_TIMEOUT} for a child type that has failed to signal
+     * readiness in time, and has never signaled it.
      */
     private static final Duration SILENT_TYPE_TIMEOUT = Duration.ofMillis(10);
 
@@ -58,7 +58,7 @@ final class CallStartLatch {
 
     private synchronized void ready() {
         this.readyBy = null;
-        this.methods.setSilent(false);
+        this.methods.signaledReadiness();
         notifyAll();
     }
 
@@ -71,7 +71,7 @@ final class CallStartLatch {
             }
             else {
                 this.readyBy = null;
-                this.methods.setSilent(true);
+                this.methods.missedReadiness();
             }
         }
     }

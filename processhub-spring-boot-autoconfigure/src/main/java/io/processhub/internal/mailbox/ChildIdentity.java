@@ -104,10 +104,6 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
         return this.monitor;
     }
 
-    boolean executes(String callId) {
-        return this.call != null && this.call.hasId(callId);
-    }
-
     void serve(ChildMailbox mailbox) {
         this.mailbox = mailbox;
     }

@@ -52,6 +52,9 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private Map<Thread, ChildIdentity> running = Collections.emptyMap();
 
+    /** The running calls that have an {@linkplain MailboxWork#id() ID}. */
+    private Map<String, ChildIdentity> runningById = Collections.emptyMap();
+
     /**
      * The running calls that only wait for their commit, and so do not hold up the next
      * call.
@@ -169,7 +172,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         if (control.method().equals(DeadlockProbe.CANCEL)) {
             String id = control.context().getOrDefault(DeadlockProbe.CALL_ID, "");
             String message = control.context().getOrDefault(DeadlockProbe.MESSAGE, "");
-            remove((call) -> call.hasId(id)).forEach((call) -> call.fail(Reason.OVERLOADED, message));
+            remove((call) -> id.equals(call.id())).forEach((call) -> call.fail(Reason.OVERLOADED, message));
         }
         else {
             forward(DeadlockProbe.read(control.context()));
@@ -190,8 +193,8 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         DeadlockProbe.State state = DeadlockProbe.State.RUNNING;
         List<ChildIdentity> blockers = new ArrayList<>();
         synchronized (this) {
-            this.running.values().stream().filter((thread) -> thread.executes(id)).forEach(blockers::add);
-            if (blockers.isEmpty() && (this.closed || this.waiting.contains((call) -> call.hasId(id)))) {
+            Optional.ofNullable(this.runningById.get(id)).ifPresent(blockers::add);
+            if (blockers.isEmpty() && (this.closed || this.waiting.contains(id))) {
                 state = this.closed ? DeadlockProbe.State.HELD : DeadlockProbe.State.QUEUED;
                 blockers.addAll(this.running.values());
                 if (waitsForMainThread()) {
@@ -278,6 +281,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             return false;
         }
         ChildIdentity identity = this.main.forCall(call, this);
+        String id = call.id();
         Thread thread = this.owner.newThread(() -> {
             try {
                 if (piece != null) {
@@ -289,7 +293,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             }
             finally {
                 Optional.ofNullable(piece).ifPresent(RunningWork.Piece::end);
-                ended(Thread.currentThread(), reserved);
+                ended(Thread.currentThread(), id, reserved);
             }
         });
         try {
@@ -301,6 +305,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             throw ex;
         }
         this.running = LazyCollections.with(this.running, thread, identity);
+        this.runningById = (id != null) ? LazyCollections.with(this.runningById, id, identity) : this.runningById;
 
         return true;
     }
@@ -325,7 +330,8 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
         return !call.isExpired();
     }
 
-    private synchronized void ended(Thread thread, long reserved) {
+    private synchronized void ended(Thread thread, @Nullable String id, long reserved) {
+        this.runningById = (id != null) ? LazyCollections.without(this.runningById, id) : this.runningById;
         this.running = LazyCollections.without(this.running, thread);
         this.committing = LazyCollections.without(this.committing, thread);
         if (reserved > 0) {

@@ -43,7 +43,8 @@ final class DeferredTasks {
                 return this.tasks.add(task);
             }
         }
-        task.fail(ChildCallException.Reason.OVERLOADED, "too many tasks wait for a connection");
+        task.fail(ChildCallException.Reason.OVERLOADED,
+                CallQueue.MAX_CALLS + " events of this child already wait for a database connection.");
         return true;
     }
 

@@ -45,7 +45,7 @@ public record LocalTask(Kind kind, StateBinding.Child child, String method, Map<
         if (outcome instanceof CallResult.Failed failed
                 && failed.failure().reason() == ChildCallException.Reason.OVERLOADED) {
             CallFailures.log(this.child, this.method,
-                    new IllegalStateException("The task was skipped, because the child's mailbox is full."));
+                    new IllegalStateException("The task was skipped. " + failed.failure().text()));
             drop();
         }
     }

@@ -6,6 +6,7 @@ import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.internal.chain.Kind;
 import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Work that a {@link ChildMailbox} queues and executes: a call, a stored message, or a
@@ -53,9 +54,9 @@ public sealed interface MailboxWork permits Invocation, LocalTask {
         return Time.hasPassed(deadline());
     }
 
-    /** Return whether another child made this call and tagged it with the given ID. */
-    default boolean hasId(String id) {
-        return id.equals(context().get(DeadlockProbe.CALL_ID));
+    /** Return the ID by which deadlock probes find a call that a child has made. */
+    default @Nullable String id() {
+        return context().get(DeadlockProbe.CALL_ID);
     }
 
 }

@@ -73,6 +73,8 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
 
         private final Set<ChildMailbox> held = new HashSet<>();
 
+        private final long since = Time.nanos();
+
         private long roundStart;
 
         private long holdAll = HOLD_ALL;
@@ -85,8 +87,7 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
             return false;
         }
         Wait current = this.wait;
-        // The running work may be waiting for a call that a child has made.
-        if (current == null || !holds(current, work.method(), !work.context().containsKey(DeadlockProbe.CALL_ID))) {
+        if (current == null || !holds(current, work.method(), work.id() != null)) {
             return true;
         }
         if (current.held.add(mailbox) && current.held.size() == 1) {
@@ -96,12 +97,18 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
         return false;
     }
 
-    private boolean holds(Wait current, String method, boolean ifSlow) {
+    private boolean holds(Wait current, String method, boolean fromChild) {
         long elapsed = Time.nanos() - current.roundStart;
-        if (elapsed < current.holdAll || !ifSlow) {
-            return elapsed < current.holdAll;
+        if (elapsed < current.holdAll) {
+            return true;
         }
         Long last = this.durations.get(method);
+        if (fromChild) {
+            // The running work may be waiting for this call, so it is held back only for
+            // as long as the earlier rounds have taken.
+            return last != null && current.onEnded != null
+                    && elapsed < Math.min(2 * last, current.roundStart - current.since);
+        }
         // A leaving member has no time for a further round.
         return (last != null) ? elapsed < 2 * last
                 : this.member.isLeaving() && current.awaited.stream().anyMatch((piece) -> piece.method.equals(method));
@@ -141,7 +148,8 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
 
     private boolean holdsSections() {
         Wait current = this.wait;
-        return this.member.isLeaving() || current != null && (current.onEnded == null || holds(current, SECTION, true));
+        return this.member.isLeaving()
+                || current != null && (current.onEnded == null || holds(current, SECTION, false));
     }
 
     public synchronized boolean isInSection(Thread thread) {

@@ -43,12 +43,14 @@ public final class ChildMethods {
     private final boolean concurrent;
 
     /**
-     * Whether the most recently started child of this type failed to signal in time that
-     * it was ready for calls. If so, calls to the next child wait less long for that
-     * signal. A child gives the signal by using its context, for example by checking
+     * Whether a child of this type has failed to signal in time that it was ready for
+     * calls, and whether any has signaled it. Calls wait less long for a type that never
+     * signals. A child gives the signal by using its context, for example by checking
      * whether it is active.
      */
-    private volatile boolean silent;
+    private volatile boolean missedSignal;
+
+    private volatile boolean signaled;
 
     private ChildMethods(ResolvableType type) {
         this.type = type;
@@ -157,17 +159,19 @@ public final class ChildMethods {
     }
 
     /**
-     * Return whether the most recently started child of this type failed to signal in
-     * time that it was ready for calls.
+     * Return whether a child of this type has failed to signal readiness, and none has
+     * signaled it.
      */
     public boolean isSilent() {
-        return this.silent;
+        return this.missedSignal && !this.signaled;
     }
 
-    public void setSilent(boolean silent) {
-        if (this.silent != silent) {
-            this.silent = silent;
-        }
+    public void signaledReadiness() {
+        this.signaled = true;
+    }
+
+    public void missedReadiness() {
+        this.missedSignal = true;
     }
 
     /** Return the method with the given ID, or {@code null} if there is none. */

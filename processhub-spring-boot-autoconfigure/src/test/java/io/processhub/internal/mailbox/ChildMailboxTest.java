@@ -2,15 +2,20 @@ package io.processhub.internal.mailbox;
 
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildKey;
@@ -22,6 +27,8 @@ import io.processhub.MessageReceiver;
 import io.processhub.Role;
 import io.processhub.internal.call.IncomingCalls;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.state.TestStates;
 import io.processhub.internal.time.Time;
@@ -230,6 +237,62 @@ class ChildMailboxTest {
         call(2, 1, "b");
         awaitReplies("taken 1", "taken 2", "answered 20");
         assertThat(this.received).containsExactly("b");
+    }
+
+    @Test
+    void deadlockProbeDoesNotSearchTheQueue() {
+        ChildMailbox mailbox = open();
+        AtomicInteger lookups = new AtomicInteger();
+        for (int i = 0; i < 100; i++) {
+            Map<String, String> context = Map.of(DeadlockProbe.CALL_ID, "id" + i);
+            mailbox.offer(List.of(incoming(ChildMethods.RECEIVE, new AbstractMap<>() {
+                @Override
+                public Set<Entry<String, String>> entrySet() {
+                    lookups.incrementAndGet();
+                    return context.entrySet();
+                }
+            })));
+        }
+        assertThat(lookups).hasPositiveValue();
+        lookups.set(0);
+        mailbox.control(incoming(DeadlockProbe.PROBE, DeadlockProbe.NONE.then("id99", "k").write()));
+        assertThat(lookups).hasValue(0);
+    }
+
+    private IncomingCall incoming(String method, Map<String, String> context) {
+        return new IncomingCall(CALLER, KEY, 1, 1, method,
+                IncomingArguments.of(new Object[] { "a" }, new Type[] { Object.class }, ValueJson.PLAIN, true),
+                Time.after(Duration.ofMinutes(1)), this.replies, context);
+    }
+
+    @Test
+    void slowCallsFromOtherChildrenDoNotPreventAMove() {
+        RunningWork work = new MemberWork(new ExecutionMonitor(ExecutionSettings.DEFAULT), Duration.ofMinutes(10))
+            .track("test");
+        IncomingCall call = incoming(ChildMethods.RECEIVE, Map.of(DeadlockProbe.CALL_ID, "id"));
+        ChildMailbox mailbox = open();
+        Map<Integer, RunningWork.Piece> endingAt = new HashMap<>();
+        AtomicBoolean ended = new AtomicBoolean();
+        // Each call takes five steps, and another one arrives in each step.
+        for (int step = 0; step < 50 && !ended.get(); step++) {
+            Optional.ofNullable(endingAt.remove(step)).ifPresent(RunningWork.Piece::end);
+            endingAt.put(step + 5, work.tryBegin(call, mailbox));
+            if (step == 6) {
+                work.await(() -> ended.set(true));
+            }
+            Time.advance(Duration.ofMillis(300));
+        }
+        assertThat(ended).isTrue();
+    }
+
+    @Test
+    void oneSlowStartDoesNotShortenTheWaitOfATypeThatSignalsReadiness() throws InterruptedException {
+        ChildMethods methods = ChildMethods.of(ResolvableType.forInstance(this.bean));
+        new CallStartLatch(methods).signalReady();
+        CallStartLatch slow = new CallStartLatch(methods);
+        Time.advance(Duration.ofSeconds(1));
+        slow.await();
+        assertThat(methods.isSilent()).isFalse();
     }
 
 }
