@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.runtime.Threads;
 import org.slf4j.Logger;
 
@@ -20,7 +21,9 @@ final class EventQueue implements AutoCloseable {
     private static final Logger log = EscapingLogger.of(EventQueue.class);
 
     /** The maximum number of queued events. A full queue occupies about 20 MB. */
-    private static final int CAPACITY = 50_000;
+    static final int CAPACITY = 50_000;
+
+    static final Duration BLOCKED_AFTER = Duration.ofSeconds(10);
 
     private static final long LAST_EVENTS_SECONDS = 1;
 
@@ -32,13 +35,15 @@ final class EventQueue implements AutoCloseable {
 
     private final AtomicLong dropped = new AtomicLong();
 
+    private final LogThrottle losses = new LogThrottle(log);
+
     /**
      * Create a queue.
      * @param name what thread names and log messages call the subscribers, such as
      * "hooks"
      */
     EventQueue(String name) {
-        this(name, CAPACITY, Duration.ofSeconds(10));
+        this(name, CAPACITY, BLOCKED_AFTER);
     }
 
     EventQueue(String name, int most, Duration blockedAfter) {
@@ -63,11 +68,15 @@ final class EventQueue implements AutoCloseable {
             }
             return;
         }
-        long missed = (this.dropped.get() > 0) ? this.dropped.getAndSet(0) : 0;
-        if (missed > 0) {
-            log.warn("The {} have missed {} events because their queue was full. New events are being queued again.",
-                    this.name, missed);
+        long missed = this.dropped.get();
+        if (missed > 0 && this.losses.warn(this.name, "The {} have missed {} events because their queue was full.",
+                this.name, missed)) {
+            this.dropped.addAndGet(-missed);
         }
+    }
+
+    boolean isHalfFull() {
+        return this.executor.getQueue().size() > this.executor.getQueue().remainingCapacity();
     }
 
     /**
@@ -96,14 +105,15 @@ final class EventQueue implements AutoCloseable {
     public void close() {
         this.executor.shutdown();
         try {
-            if (this.executor.awaitTermination(LAST_EVENTS_SECONDS, TimeUnit.SECONDS)) {
-                return;
-            }
+            var _ = this.executor.awaitTermination(LAST_EVENTS_SECONDS, TimeUnit.SECONDS);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         }
-        this.executor.shutdownNow();
+        long missed = this.executor.shutdownNow().size() + this.dropped.getAndSet(0);
+        if (missed > 0) {
+            log.warn("The {} have missed {} events because they were too slow before the shutdown.", this.name, missed);
+        }
     }
 
 }

@@ -17,14 +17,15 @@ import io.processhub.HookRegistry;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogText;
+import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Delivers the hub's events to hooks asynchronously, in order of priority. A slow hook
- * delays the other hooks for at most the timeout. After that, its events are queued
- * separately until it has caught up.
+ * delays the other hooks for at most the timeout. After that, or once the shared queue is
+ * half full, its events are queued separately until it has caught up.
  */
 public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
@@ -33,16 +34,22 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
     private static final Logger log = EscapingLogger.of(Hooks.class);
 
-    private static final int MAX_QUEUED = 10_000;
-
     private final Duration limit;
 
-    private final EventQueue events = new EventQueue("hooks");
+    private final int capacity;
+
+    private final EventQueue events;
 
     private volatile List<Registration<?>> registrations = List.of();
 
     public Hooks(Duration limit) {
+        this(limit, EventQueue.CAPACITY);
+    }
+
+    Hooks(Duration limit, int capacity) {
         this.limit = limit;
+        this.capacity = capacity;
+        this.events = new EventQueue("hooks", capacity, EventQueue.BLOCKED_AFTER);
     }
 
     @Override
@@ -52,7 +59,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
                     + "' is already registered. Use a different ID, or cancel the existing hook first.");
         }
         List<Registration<?>> more = new ArrayList<>(this.registrations);
-        more.add(new Registration<>(hook));
+        more.add(new Registration<>(hook, this.capacity));
         more.sort(Comparator.comparingInt((Registration<?> entry) -> entry.hook.priority()).reversed());
         this.registrations = List.copyOf(more);
     }
@@ -103,7 +110,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
     private void dispatch(ProcessHubEvent event) {
         try {
             for (Registration<?> entry : this.registrations) {
-                entry.deliver(event, this.limit);
+                entry.deliver(event, this.limit, !this.events.isHalfFull());
             }
         }
         catch (InterruptedException ex) {
@@ -125,6 +132,10 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
         private final Hook<E> hook;
 
+        private final int capacity;
+
+        private final LogThrottle warnings = new LogThrottle(log);
+
         private final AtomicLong failures = new AtomicLong();
 
         /** The number of events that are being handled or wait for the hook. */
@@ -136,7 +147,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
         private volatile boolean cancelled;
 
-        Registration(Hook<E> hook) {
+        Registration(Hook<E> hook, int capacity) {
+            this.capacity = capacity;
             this.hook = hook;
         }
 
@@ -144,20 +156,21 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
          * Deliver an event if the hook subscribes to it, and interrupt the hook if it
          * does not return in time. If the hook is still handling a previous event, queue
          * this one and return without waiting.
+         * @param waits whether the other hooks can afford to wait for this one
          * @throws InterruptedException if the hub has shut down
          */
-        void deliver(ProcessHubEvent event, Duration timeout) throws InterruptedException {
+        void deliver(ProcessHubEvent event, Duration timeout, boolean waits) throws InterruptedException {
             if (this.cancelled || !this.hook.event().isInstance(event)) {
                 return;
             }
-            if (this.pending.get() > MAX_QUEUED) {
-                fail(event, "has " + MAX_QUEUED + " events queued and missed an event", null);
+            if (this.pending.get() > this.capacity) {
+                fail(event, "has " + this.capacity + " events queued and missed an event", null);
                 return;
             }
             boolean behind = this.pending.getAndIncrement() > 0;
             this.lastDelivery = this.lastDelivery.handleAsync((_, _) -> invoke(event), this::startThread);
             try {
-                if (!behind) {
+                if (waits && !behind) {
                     this.lastDelivery.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
                 }
             }
@@ -198,7 +211,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
                         failure);
             }
             else {
-                log.warn("Hook '{}' {} again (event: {}){}", this.hook.id(), problem, event,
+                this.warnings.warn(problem, "Hook '{}' {} again (event: {}){}", this.hook.id(), problem, event,
                         (failure != null) ? ": " + failure : "");
             }
         }

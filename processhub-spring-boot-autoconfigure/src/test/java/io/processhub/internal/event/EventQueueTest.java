@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 
 import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
@@ -57,6 +59,37 @@ class EventQueueTest {
         }
         assertThat(output.toString().lines().filter((line) -> line.contains("listeners are too slow"))).hasSize(1);
         assertThat(output).contains("listeners have missed 7 events");
+    }
+
+    @Test
+    void eventsThatAreDroppedAtShutdownAreLogged(CapturedOutput output) {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        try (EventQueue queue = new EventQueue("listeners", 3, Duration.ofHours(1))) {
+            IntStream.range(0, 3).forEach((_) -> queue.add(release::join));
+        }
+        release.complete(null);
+        assertThat(output).contains("listeners have missed 2 events");
+    }
+
+    @Test
+    void queueThatStaysFullDoesNotLogEachEvent(CapturedOutput output) throws InterruptedException {
+        Semaphore begun = new Semaphore(0);
+        Semaphore release = new Semaphore(0);
+        try (EventQueue queue = new EventQueue("listeners", 1, Duration.ofHours(1))) {
+            Runnable event = () -> {
+                begun.release();
+                release.acquireUninterruptibly();
+            };
+            queue.add(event);
+            for (int i = 0; i < 20; i++) {
+                begun.acquire();
+                queue.add(event);
+                queue.add(event);
+                release.release();
+            }
+            release.release();
+        }
+        assertThat(output.toString().lines().filter((line) -> line.contains("The listeners"))).hasSizeBetween(2, 10);
     }
 
 }

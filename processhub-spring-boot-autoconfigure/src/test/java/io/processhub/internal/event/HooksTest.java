@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.Hook;
@@ -172,6 +174,18 @@ class HooksTest {
         await().until(() -> this.hooks.hooks().stream().map(Hook::id).toList().equals(List.of("child")));
         this.hooks.accept(event(2));
         awaitReceived("child2");
+    }
+
+    @Test
+    void slowHookDoesNotFillTheQueueOfTheOthers() {
+        this.hooks = new Hooks(Duration.ofHours(1), 10);
+        Semaphore permits = new Semaphore(0);
+        this.hooks.register(Hook.of("slow", ChildTakenOver.class, (_) -> permits.acquire()).priority(1));
+        this.hooks.register(recording("a"));
+        IntStream.range(0, 10).forEach((i) -> this.hooks.accept(event(i)));
+        permits.release();
+        await().until(() -> this.received.contains("a9"));
+        permits.release(9);
     }
 
 }
