@@ -2,7 +2,6 @@ package io.processhub.internal.actuate;
 
 import java.time.Instant;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -24,8 +23,6 @@ import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 public record StateView(String id, Status status, int bytes, @Nullable String json,
         @Nullable Instant alarm) implements OperationResponseBody {
 
-    private static final long TIMEOUT_SECONDS = 3;
-
     /** Whether the state is shown, or why it is not. */
     public enum Status {
 
@@ -41,8 +38,7 @@ public record StateView(String id, Status status, int bytes, @Nullable String js
         }
         ChildRecord row = ChildPage.find(hub, key).orElseThrow(() -> EndedChild.notFound(hub, key));
         try {
-            return of(id, StateEnvelope
-                .decode(hub.hub().storedState(row).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join()), values);
+            return of(id, StateEnvelope.decode(hub.hub().storedState(row).join()), values);
         }
         catch (CompletionException ex) {
             throw new RejectedRequestException(RejectedRequestException.UNAVAILABLE,

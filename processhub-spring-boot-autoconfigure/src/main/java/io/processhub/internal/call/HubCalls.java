@@ -270,8 +270,9 @@ public final class HubCalls implements ChildClient.Caller {
     public void merge(ChildKey key, byte[] state) {
         call(key, MERGE, new Object[] { state }, MERGE_TIMEOUT).whenComplete((merged, failure) -> {
             if (failure != null) {
-                log.warn("Failed to merge the state of the duplicate instance of child {}; its state is lost: {}", key,
-                        FailureText.of(failure));
+                log.warn(
+                        "Failed to merge the state of the duplicate instance of child {} within {} s; its state is lost: {}",
+                        key, MERGE_TIMEOUT.toSeconds(), FailureText.of(failure));
             }
         });
     }

@@ -24,9 +24,6 @@ final class Departure {
 
     private static final Logger log = EscapingLogger.of(Departure.class);
 
-    /** How long shutdown waits for the arbiter to record this member's departure. */
-    private static final Duration ARBITER_TIMEOUT = Duration.ofSeconds(2);
-
     private final HubSetup setup;
 
     private final MemberContext member;
@@ -109,7 +106,7 @@ final class Departure {
         if (request != null) {
             Thread.sleep(coordinator.finalRequestDelay());
         }
-        long deadline = Time.after(ARBITER_TIMEOUT);
+        long deadline = Time.after(this.setup.removalTimeout());
         try {
             while (request != null) {
                 ArbiterRecord response = this.setup.arbiter()

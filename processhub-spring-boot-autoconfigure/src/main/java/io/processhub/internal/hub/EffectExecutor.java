@@ -44,6 +44,8 @@ final class EffectExecutor {
 
     private final HubView view;
 
+    private final RequestGate gate;
+
     private final Requests requests;
 
     private final Runnable drained;
@@ -64,6 +66,7 @@ final class EffectExecutor {
         this.hubId = setup.hubId();
         this.cluster = setup.cluster();
         this.view = member.view();
+        this.gate = member.gate();
         this.requests = member.requests();
         this.drained = drained;
         this.ranges = hosting.ranges();
@@ -257,7 +260,13 @@ final class EffectExecutor {
     }
 
     private void warn(String outcome, String commands, @Nullable String cause) {
-        this.failures.warn(outcome, "{} registry commands {}: {}", commands, outcome, cause);
+        // A member that has stopped does not wait for its commands, and retries none.
+        if (this.gate.isListening()) {
+            this.failures.warn(outcome, "{} registry commands {}: {}", commands, outcome, cause);
+        }
+        else {
+            log.debug("{} registry commands did not complete before the hub stopped: {}", commands, cause);
+        }
     }
 
     private void scan(Effect.ScanMap scan) {

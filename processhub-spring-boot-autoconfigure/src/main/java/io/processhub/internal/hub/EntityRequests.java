@@ -1,5 +1,6 @@
 package io.processhub.internal.hub;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,6 +21,7 @@ import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.MemberId;
+import io.processhub.ProcessHubException;
 import io.processhub.StopResult;
 import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.protocol.EntityMessage;
@@ -63,11 +65,12 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
      * not active, and fails if its member does not respond.
      */
     Map<ChildKey, CompletableFuture<Optional<ChildRecord>>> manage(EntityMessage.Action action,
-            Collection<ChildKey> entities) {
+            Collection<ChildKey> entities, Duration timeout) {
         Map<ChildKey, CompletableFuture<Optional<ChildRecord>>> results = new LinkedHashMap<>();
         entities.stream().collect(Collectors.groupingBy(this.locator::rangeHolder)).forEach((member, all) -> {
             for (List<ChildKey> keys : Outbox.chunks(all)) {
-                CompletableFuture<Map<ChildKey, ChildRecord>> found = this.directory.manage(member, action, keys)
+                CompletableFuture<Map<ChildKey, ChildRecord>> found = this.directory
+                    .manage(member, action, keys, timeout)
                     .thenApply((records) -> records.stream()
                         .collect(Collectors.toMap(ChildRecord::key, (row) -> row, (one, _) -> one)));
                 keys.forEach(
@@ -77,9 +80,23 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
         return results;
     }
 
-    CompletableFuture<Optional<ChildRecord>> manage(EntityMessage.Action action, ChildKey entity) {
-        return Objects.requireNonNull(manage(action, List.of(entity)).get(entity))
-            .exceptionally((_) -> Optional.empty());
+    /** Look up an entity. It counts as inactive if its member does not respond. */
+    Optional<ChildRecord> find(ChildKey entity) {
+        return Objects
+            .requireNonNull(
+                    manage(EntityMessage.Action.FIND, List.of(entity), EntityDirectory.LOOKUP_TIMEOUT).get(entity))
+            .exceptionally((_) -> Optional.empty())
+            .join();
+    }
+
+    /** Send a request whose result decides a change, and so must not be guessed. */
+    private CompletableFuture<Optional<ChildRecord>> manage(EntityMessage.Action action, ChildKey entity) {
+        return Objects.requireNonNull(manage(action, List.of(entity), EntityDirectory.CHANGE_TIMEOUT).get(entity))
+            .exceptionally((failure) -> {
+                throw new ProcessHubException("Member " + this.locator.rangeHolder(entity) + " did not respond within "
+                        + EntityDirectory.CHANGE_TIMEOUT.toSeconds() + " s to the request for entity '" + entity + "'",
+                        failure);
+            });
     }
 
     CompletableFuture<StopResult> stop(List<ChildKey> keys) {
@@ -92,7 +109,8 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
         List<ChildKey> children = keys.stream().filter((key) -> !entities.contains(key)).toList();
         CompletableFuture<StopResult> others = children.isEmpty()
                 ? CompletableFuture.completedFuture(new StopResult(Map.of(), List.of())) : this.requests.stop(children);
-        Map<ChildKey, CompletableFuture<Optional<ChildRecord>>> results = manage(EntityMessage.Action.STOP, entities);
+        Map<ChildKey, CompletableFuture<Optional<ChildRecord>>> results = manage(EntityMessage.Action.STOP, entities,
+                EntityDirectory.CHANGE_TIMEOUT);
         return others.thenApplyAsync((result) -> {
             Map<ChildKey, List<MemberId>> stopped = new LinkedHashMap<>(result.stopped());
             List<ChildError> errors = new ArrayList<>(result.errors());
@@ -118,12 +136,20 @@ record EntityRequests(ChildLocator locator, Requests requests, LocalRanges range
             return;
         }
         this.locator.gate().requireChanges();
-        Optional<ChildRecord> entity = this.locator.isInRange(key) ? manage(EntityMessage.Action.RESTART, key).join()
-                : Optional.empty();
+        Optional<ChildRecord> entity = this.locator.isInRange(key) ? restartInRange(key) : Optional.empty();
         entity.ifPresentOrElse(
                 (row) -> OperatorCommandRouter.logRequest(this.requests.hubId(),
                         "restart child " + key + " on " + row.claims().getFirst().member()),
                 () -> this.requests.restart(key));
+    }
+
+    private Optional<ChildRecord> restartInRange(ChildKey entity) {
+        try {
+            return manage(EntityMessage.Action.RESTART, entity).join();
+        }
+        catch (CompletionException ex) {
+            throw (ex.getCause() instanceof ProcessHubException cause) ? cause : ex;
+        }
     }
 
     /**

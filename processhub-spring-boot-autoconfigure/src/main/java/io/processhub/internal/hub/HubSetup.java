@@ -1,5 +1,7 @@
 package io.processhub.internal.hub;
 
+import java.time.Duration;
+
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.mailbox.ChildObserver;
@@ -26,6 +28,11 @@ import io.processhub.runtime.QuorumGuard;
 record HubSetup(HubSettings settings, Cluster cluster, RegistryMap map, StateSettings states, ChildTypes types,
         QuorumGuard guard, Arbiter arbiter, HubListener listener, ChildObserver observer, ExecutionSettings execution,
         Watches watches, boolean isArbitrated) {
+
+    /** Return how long another member, or the database, may be silent. */
+    Duration removalTimeout() {
+        return this.settings.lease().removalTimeout();
+    }
 
     String hubId() {
         return this.settings.hubId();

@@ -64,7 +64,7 @@ public final class StatusOverlayRegistry implements Hub.Registry {
     public @Nullable ChildRecord row(ChildKey key) {
         ChildRecord row = this.view.get(key);
         if (this.entities.locator().isInRange(key)) {
-            return this.entities.manage(EntityMessage.Action.FIND, key).join().orElse(row);
+            return this.entities.find(key).orElse(row);
         }
         return (row == null || this.upToDate.getAsBoolean()) ? row : overlay(row);
     }
@@ -83,7 +83,9 @@ public final class StatusOverlayRegistry implements Hub.Registry {
         keys.stream()
             .filter((key) -> !this.entities.locator().isInRange(key))
             .forEach((key) -> found.put(key, this.view.find(key)));
-        this.entities.manage(EntityMessage.Action.FIND, keys.stream().filter((key) -> !found.containsKey(key)).toList())
+        this.entities
+            .manage(EntityMessage.Action.FIND, keys.stream().filter((key) -> !found.containsKey(key)).toList(),
+                    EntityDirectory.LOOKUP_TIMEOUT)
             .forEach((key, result) -> result.thenAccept((row) -> found.put(key, row)).handle((_, _) -> true).join());
         return found;
     }

@@ -31,6 +31,7 @@ import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,11 +76,18 @@ final class WorkerView implements HubView {
 
     private volatile boolean rejecting;
 
+    /** After this time, a request for records counts as lost. */
+    private final Duration responseTimeout;
+
+    /** A repeated request would make the worker send the same records again. */
+    private long nextRequest = Time.nanos();
+
     private final Job job = Job.every(Duration.ofMillis(500), "poll the workers", this::poll);
 
     WorkerView(HubSetup setup, Member self) {
         HubSettings own = setup.settings();
         this.self = self;
+        this.responseTimeout = setup.removalTimeout();
         this.cluster = setup.cluster();
         this.settings = new EffectiveSettings(new LocalMember(self, 0), own.shared(),
                 new OwnerStrategies(own.distribution(), own.redundancy()));
@@ -120,8 +128,9 @@ final class WorkerView implements HubView {
     }
 
     synchronized void absent(String node) {
-        this.byNode.remove(node);
-        refresh();
+        if (this.byNode.remove(node) != null) {
+            refresh();
+        }
     }
 
     synchronized void receive(Message.WorkerStatus status) {
@@ -132,6 +141,7 @@ final class WorkerView implements HubView {
     }
 
     private void refresh() {
+        this.nextRequest = Time.nanos();
         this.byNode.keySet().retainAll(this.nodes);
         List<Message.WorkerStatus> known = this.nodes.stream()
             .flatMap((node) -> Stream.ofNullable(this.byNode.get(node)))
@@ -145,6 +155,7 @@ final class WorkerView implements HubView {
     }
 
     synchronized void receive(Message.RegistryBuckets update) {
+        this.nextRequest = Time.nanos();
         Set<Long> buckets = Set.copyOf(update.buckets());
         Map<ChildKey, @Nullable ChildRecord> records = new HashMap<>();
         if (!buckets.isEmpty()) {
@@ -166,7 +177,9 @@ final class WorkerView implements HubView {
     }
 
     private synchronized void poll() {
-        String source = this.serving.isEmpty() ? "" : this.serving.getFirst().node();
+        boolean due = !this.serving.isEmpty() && Time.hasPassed(this.nextRequest);
+        String source = due ? this.serving.getFirst().node() : "";
+        this.nextRequest = due ? Time.after(this.responseTimeout) : this.nextRequest;
         this.nodes.forEach((node) -> this.cluster.send(node,
                 new Message.PollWorker(this.self.node(), node.equals(source) ? this.view.digest() : List.of())));
     }

@@ -47,10 +47,9 @@ final class ChildCounts {
     }
 
     synchronized int count(Kind kind) {
-        long now = Time.nanos();
-        if (now - this.countedAt >= VALID) {
+        if (Time.nanos() - this.countedAt >= VALID) {
             this.counts = count();
-            this.countedAt = now;
+            this.countedAt = Time.nanos();
         }
         return this.counts.getOrDefault(kind, 0);
     }

@@ -45,9 +45,11 @@ public final class EntityDirectory {
     /** The largest number of entities in one response. */
     public static final int PAGE = 5000;
 
-    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
+    /** Shorter than a call's, so that lists remain useful while a member is paused. */
+    public static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10).plus(ChildSpec.DEFAULT_SHUTDOWN);
+    /** For a request that changes an entity, and may wait for it to end. */
+    public static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(10).plus(ChildSpec.DEFAULT_SHUTDOWN);
 
     private static final Executor THREADS = Threads.virtual("processhub-entities")::start;
 
@@ -86,10 +88,9 @@ public final class EntityDirectory {
      * fails if the member does not respond.
      */
     public CompletableFuture<List<ChildRecord>> manage(MemberId member, EntityMessage.Action action,
-            List<ChildKey> keys) {
+            List<ChildKey> keys, Duration timeout) {
         return request(member, () -> manage(action, keys),
-                (node, number) -> new EntityMessage.ManageEntities(node, number, action, keys),
-                (action == EntityMessage.Action.STOP) ? STOP_TIMEOUT : LOOKUP_TIMEOUT);
+                (node, number) -> new EntityMessage.ManageEntities(node, number, action, keys), timeout);
     }
 
     /**

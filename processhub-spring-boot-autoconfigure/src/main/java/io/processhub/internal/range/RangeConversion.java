@@ -2,7 +2,9 @@ package io.processhub.internal.range;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -40,6 +42,9 @@ public final class RangeConversion {
 
     private CompletableFuture<?> batch = CompletableFuture.allOf();
 
+    /** The children whose stop has been requested and has not ended. */
+    private final Set<ChildKey> stopping = ConcurrentHashMap.newKeySet();
+
     private boolean usedRanges;
 
     /**
@@ -62,21 +67,26 @@ public final class RangeConversion {
         if (!this.batch.isDone() || !this.informed.getAsBoolean()) {
             return !this.batch.isDone() || usesRanges != this.usedRanges;
         }
+        // Read first, because a stop that fails during the search has to be repeated.
+        boolean pending = !this.stopping.isEmpty();
         List<ChildRecord> obsolete = new ArrayList<>();
         this.rules.view().forEach((row) -> {
-            if (obsolete.size() < BATCH && this.rules.mustStop(row)) {
+            if (obsolete.size() < BATCH && this.rules.mustStop(row) && !this.stopping.contains(row.key())) {
                 obsolete.add(row);
             }
         });
         this.usedRanges = usesRanges;
         if (!obsolete.isEmpty()) {
+            List<ChildKey> keys = obsolete.stream().map(ChildRecord::key).toList();
+            CompletableFuture<?> stopped = this.stops.apply(keys);
+            this.stopping.addAll(keys);
             // An entity that is slow to end must not delay the next batch.
-            this.batch = this.stops.apply(obsolete.stream().map(ChildRecord::key).toList())
+            this.batch = stopped.whenComplete((_, _) -> keys.forEach(this.stopping::remove))
                 .thenRunAsync(() -> obsolete.forEach(this::reactivate), Threads.virtual("processhub-range")::start)
                 .copy()
                 .completeOnTimeout(null, 1, TimeUnit.SECONDS);
         }
-        return !obsolete.isEmpty();
+        return pending || !obsolete.isEmpty();
     }
 
     private void reactivate(ChildRecord stopped) {

@@ -1,18 +1,22 @@
 package io.processhub.internal.range;
 
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.StateStore;
 
 /**
@@ -22,10 +26,12 @@ import io.processhub.internal.store.StateStore;
  */
 public final class RangeResumer implements DueWork.Source {
 
+    private static final Size CONCURRENT_READS = Size.of("RangeResumer.CONCURRENT_READS", 64);
+
     private final Map<ChildKey, String> types = new LinkedHashMap<>();
 
     /** The ranges that had an empty list, and have not been seen running since. */
-    private final Set<ChildKey> empty = new HashSet<>();
+    private final Set<ChildKey> empty = ConcurrentHashMap.newKeySet();
 
     private final RangeRules rules;
 
@@ -50,21 +56,28 @@ public final class RangeResumer implements DueWork.Source {
         if (!this.rules.usesRanges().getAsBoolean()) {
             return;
         }
-        List<ChildSpec> stopped = new ArrayList<>();
-        this.types.forEach((range, type) -> {
-            if (this.rules.view().find(range).isPresent()) {
-                this.empty.remove(range);
-            }
-            else if (this.empty.contains(range) || RememberedEntities.read(this.store, range).isEmpty()) {
-                this.empty.add(range);
-            }
-            else {
-                stopped.add(EntityRanges.spec(type, range));
-            }
-        });
+        Predicate<ChildKey> running = (range) -> this.rules.view().find(range).isPresent();
+        this.empty.removeIf(running);
+        List<ChildKey> unknown = this.types.keySet()
+            .stream()
+            .filter((range) -> !this.empty.contains(range) && !running.test(range))
+            .toList();
+        List<ChildSpec> stopped = unknown.stream()
+            .gather(Gatherers.mapConcurrent(CONCURRENT_READS.get(), this::read))
+            .flatMap(Optional::stream)
+            .toList();
         if (!stopped.isEmpty()) {
             this.starts.apply(stopped).join();
         }
+    }
+
+    /** Return the spec of a range that has to start. */
+    private Optional<ChildSpec> read(ChildKey range) {
+        if (RememberedEntities.read(this.store, range).isEmpty()) {
+            this.empty.add(range);
+            return Optional.empty();
+        }
+        return Optional.of(EntityRanges.spec(Objects.requireNonNull(this.types.get(range)), range));
     }
 
 }

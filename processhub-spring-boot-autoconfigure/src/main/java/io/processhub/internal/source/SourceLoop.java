@@ -120,7 +120,7 @@ final class SourceLoop {
     /** Extends the timeout after abandoned polls, in case the source is merely slow. */
     private int timeoutFactor = 1;
 
-    private List<String> failures = List.of();
+    private Set<String> failures = Set.of();
 
     SourceLoop(String name, ChildSource source, PollPermission permission, Hub hub, ProcessHubOperations operations,
             ChildTypes types, SourceSettings settings, Consumer<ProcessHubEvent> events) {
@@ -453,7 +453,7 @@ final class SourceLoop {
             .map(ChildError::message)
             .toList();
         List<String> updates = said.stream().filter((message) -> !this.failures.contains(message)).toList();
-        this.failures = said;
+        this.failures = new HashSet<>(said);
         if (!updates.isEmpty()) {
             log.warn("Source {}: Failed to start, update or stop {} children: {}", this.name, said.size(),
                     String.join("; ", updates.subList(0, Math.min(3, updates.size()))));

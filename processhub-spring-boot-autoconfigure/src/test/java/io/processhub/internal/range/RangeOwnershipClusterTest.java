@@ -26,6 +26,7 @@ import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.StateStore;
 import io.processhub.support.H2Databases;
+import io.processhub.support.NetworkDelay;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
 import io.processhub.test.TestMember;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -93,6 +95,18 @@ class RangeOwnershipClusterTest {
 
     private <E> Stream<E> events(Class<E> kind) {
         return this.events.stream().filter(kind::isInstance).map(kind::cast);
+    }
+
+    @Tag("long")
+    @Test
+    void entityIsRestartedAlthoughItsMemberRespondsLaterThanALookupWaits() {
+        ids("far").forEach((id) -> note(id).append(1));
+        TestMember asking = this.cluster.members().getFirst();
+        String far = ids("far").stream().filter((id) -> !asking.runs(key(id).value())).findFirst().orElseThrow();
+        try (NetworkDelay network = new NetworkDelay()) {
+            network.setRoundTrip(Duration.ofMillis(3200));
+            assertThatNoException().isThrownBy(() -> asking.hub().restart(key(far).value()));
+        }
     }
 
     @Test
