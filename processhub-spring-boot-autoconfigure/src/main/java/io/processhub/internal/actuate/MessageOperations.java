@@ -20,6 +20,7 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.message.GroupBacklogs;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessageEncoder;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
@@ -35,7 +36,7 @@ public record MessageOperations(OperatedHub hub) {
 
     private static final String MAY_BE_RUNNING = "The message is not attempted again, but an attempt that has begun may still take effect.";
 
-    private static final int BATCH = 100;
+    private static final Size BATCH = Size.of("MessageOperations.BATCH", 100);
 
     private static final int MAX_PER_REQUEST = 100_000;
 
@@ -133,7 +134,7 @@ public record MessageOperations(OperatedHub hub) {
             long count = 0;
             String after = null;
             do {
-                MessageStore.Page page = store().list(StoredMessage.Status.PENDING, after, BATCH, filter);
+                MessageStore.Page page = store().list(StoredMessage.Status.PENDING, after, BATCH.get(), filter);
                 count += page.messages().isEmpty() ? 0 : store().discardAll(page.messages(), delivery.now());
                 after = page.next();
             }
@@ -214,7 +215,7 @@ public record MessageOperations(OperatedHub hub) {
             long count = 0;
             String after = null;
             do {
-                MessageStore.Page page = store().list(StoredMessage.Status.DEAD, after, BATCH, filter);
+                MessageStore.Page page = store().list(StoredMessage.Status.DEAD, after, BATCH.get(), filter);
                 page.messages().forEach((dead) -> seen.add(dead.id()));
                 count += commitEach(page.messages().stream().map(change).toList());
                 after = page.next();

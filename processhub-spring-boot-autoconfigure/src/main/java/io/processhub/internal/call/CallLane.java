@@ -16,6 +16,7 @@ import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.mailbox.OutgoingCall;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -32,16 +33,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallLane {
 
-    private static final int MAX_BATCH_CALLS = 1_000;
+    private static final Size MAX_BATCH_CALLS = Size.of("CallLane.MAX_BATCH_CALLS", 1_000);
 
     /**
      * The total length of JSON arguments at which a batch takes no more calls, to avoid
      * very large messages.
      */
-    private static final int MAX_BATCH_LENGTH = 256 * 1024;
+    private static final Size MAX_BATCH_LENGTH = Size.of("CallLane.MAX_BATCH_LENGTH", 256 * 1024);
 
     /** The maximum number of consecutive redirects to follow without a delay. */
-    private static final int MAX_REDIRECTS = 3;
+    private static final Size MAX_REDIRECTS = Size.of("CallLane.MAX_REDIRECTS", 3);
 
     private static final long RETRY_DELAY = Duration.ofMillis(20).toNanos();
 
@@ -166,7 +167,7 @@ final class CallLane {
         }
         Map<Long, OutgoingCall> calls = new TreeMap<>();
         long text = 0;
-        while (!this.waiting.isEmpty() && calls.size() < MAX_BATCH_CALLS && text < MAX_BATCH_LENGTH) {
+        while (!this.waiting.isEmpty() && calls.size() < MAX_BATCH_CALLS.get() && text < MAX_BATCH_LENGTH.get()) {
             Map.Entry<Long, OutgoingCall> first = this.waiting.pollFirstEntry();
             calls.put(first.getKey(), first.getValue());
             text += first.getValue().length();
@@ -261,7 +262,7 @@ final class CallLane {
         this.hint = holder;
         this.redirected = true;
         hold(reason, Time.nanos());
-        if (holder != null && !holder.member().equals(this.sentTo) && this.hops++ < MAX_REDIRECTS) {
+        if (holder != null && !holder.member().equals(this.sentTo) && this.hops++ < MAX_REDIRECTS.get()) {
             this.notBefore = Time.nanos();
         }
         else {

@@ -3,6 +3,7 @@ package io.processhub.internal.hub;
 import java.time.Duration;
 
 import io.processhub.internal.protocol.Outbox;
+import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchLimit {
 
-    static final int MIN = 50;
+    static final Size MIN = Size.of("BatchLimit.MIN", 50);
 
     /** Cheap checks raise the limit, and expensive starts may follow them. */
-    static final int MAX_WITH_LEASE = 500;
+    static final Size MAX_WITH_LEASE = Size.of("BatchLimit.MAX_WITH_LEASE", 500);
 
     private static final int ITERATIONS_PER_LEASE = 40;
 
@@ -28,8 +29,8 @@ final class BatchLimit {
     /** Create a limit. It stays at its maximum if there is no lease. */
     BatchLimit(@Nullable Duration lease) {
         this.targetNanos = (lease != null) ? lease.toNanos() / ITERATIONS_PER_LEASE : Long.MAX_VALUE;
-        this.value = (lease != null) ? MIN : Outbox.BATCH.get();
-        this.max = (lease != null) ? MAX_WITH_LEASE : Outbox.BATCH.get();
+        this.value = (lease != null) ? MIN.get() : Outbox.BATCH.get();
+        this.max = (lease != null) ? MAX_WITH_LEASE.get() : Outbox.BATCH.get();
     }
 
     int get() {
@@ -42,10 +43,10 @@ final class BatchLimit {
      */
     void record(long nanos, boolean backlog) {
         if (nanos > this.targetNanos) {
-            this.value = (int) Math.max(MIN, this.value * this.targetNanos / nanos);
+            this.value = (int) Math.max(MIN.get(), this.value * this.targetNanos / nanos);
         }
         else if (backlog) {
-            this.value = Math.min(this.max, this.value + MIN);
+            this.value = Math.min(this.max, this.value + MIN.get());
         }
     }
 

@@ -21,6 +21,7 @@ import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateClaim;
@@ -37,7 +38,7 @@ final class CheckpointCleaner {
 
     private static final Logger log = EscapingLogger.of(CheckpointCleaner.class);
 
-    private static final int MAX_CONCURRENT_DELETES = 32;
+    private static final Size MAX_CONCURRENT_DELETES = Size.of("CheckpointCleaner.MAX_CONCURRENT_DELETES", 32);
 
     private final HubStores store;
 
@@ -47,7 +48,7 @@ final class CheckpointCleaner {
 
     private final boolean quorate;
 
-    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_DELETES);
+    private final Semaphore permits = new Semaphore(MAX_CONCURRENT_DELETES.get());
 
     CheckpointCleaner(HubStores store, ChildTypes types, RegistryView view, boolean quorate) {
         this.quorate = quorate;

@@ -21,6 +21,7 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.ReplicatedStateStore;
@@ -38,7 +39,7 @@ final class StateMaintenance {
 
     private static final Logger log = EscapingLogger.of(StateMaintenance.class);
 
-    private static final int MAX_CONCURRENT_CHECKS = 256;
+    private static final Size MAX_CONCURRENT_CHECKS = Size.of("StateMaintenance.MAX_CONCURRENT_CHECKS", 256);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
@@ -164,7 +165,7 @@ final class StateMaintenance {
     private void verify() throws InterruptedException {
         Set<ChildKey> keys = this.due.getAndSet(false) ? affected() : Set.copyOf(this.failed);
         this.failed.removeAll(keys);
-        Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS);
+        Semaphore permits = new Semaphore(MAX_CONCURRENT_CHECKS.get());
         for (ChildKey key : keys) {
             permits.acquire();
             CompletableFuture.completedFuture(key)
@@ -177,7 +178,7 @@ final class StateMaintenance {
                     permits.release();
                 });
         }
-        permits.acquire(MAX_CONCURRENT_CHECKS);
+        permits.acquire(MAX_CONCURRENT_CHECKS.get());
         if (!this.failed.isEmpty()) {
             Thread.sleep(RETRY_DELAY);
         }

@@ -125,11 +125,11 @@ public final class StatusOverlayRegistry implements Hub.Registry {
         String after = "";
         List<ChildRecord> page;
         do {
-            page = listInRanges((_) -> true, new EntityMessage.EntityFilter(after, "", "", EntityDirectory.PAGE));
+            page = listInRanges((_) -> true, new EntityMessage.EntityFilter(after, "", "", EntityDirectory.PAGE.get()));
             page.forEach(consumer);
             after = page.isEmpty() ? after : page.getLast().key().value();
         }
-        while (page.size() == EntityDirectory.PAGE);
+        while (page.size() == EntityDirectory.PAGE.get());
     }
 
     /**

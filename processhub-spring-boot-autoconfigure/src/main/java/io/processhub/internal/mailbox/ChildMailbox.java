@@ -16,6 +16,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
 import io.processhub.internal.protocol.LazyCollections;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
      */
     private static final long POLL_INTERVAL = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final int MAX_COMMITTING = 256;
+    private static final Size MAX_COMMITTING = Size.of("ChildMailbox.MAX_COMMITTING", 256);
 
     private final ChildIdentity main;
 
@@ -248,7 +249,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     }
 
     private boolean isFree() {
-        return this.running.size() == this.committing.size() && this.committing.size() < MAX_COMMITTING;
+        return this.running.size() == this.committing.size() && this.committing.size() < MAX_COMMITTING.get();
     }
 
     /** Let the next call begin while the current thread waits for its commit. */

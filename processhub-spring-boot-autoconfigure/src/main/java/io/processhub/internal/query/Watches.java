@@ -29,6 +29,7 @@ import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.StateEnvelope;
 import io.processhub.internal.store.StateQueries;
@@ -45,7 +46,7 @@ public final class Watches {
 
     private static final Logger log = EscapingLogger.of(Watches.class);
 
-    private static final int READ_SIZE = 200;
+    private static final Size READ_SIZE = Size.of("Watches.READ_SIZE", 200);
 
     /** Limits how often the state of a busy child is read. */
     private static final long READ_PAUSE = Duration.ofMillis(20).toNanos();
@@ -158,7 +159,7 @@ public final class Watches {
 
     private void read(String type) {
         Set<ChildKey> waiting = Objects.requireNonNull(this.outdated.get(type));
-        List.copyOf(waiting).stream().gather(Gatherers.windowFixed(READ_SIZE)).forEach((keys) -> {
+        List.copyOf(waiting).stream().gather(Gatherers.windowFixed(READ_SIZE.get())).forEach((keys) -> {
             keys.forEach(waiting::remove);
             read(type, keys);
         });

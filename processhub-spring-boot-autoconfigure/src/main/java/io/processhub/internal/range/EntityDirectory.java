@@ -34,6 +34,7 @@ import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 public final class EntityDirectory {
 
     /** The largest number of entities in one response. */
-    public static final int PAGE = 5000;
+    public static final Size PAGE = Size.of("EntityDirectory.PAGE", 5000);
 
     /** Shorter than a call's, so that lists remain useful while a member is paused. */
     public static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(3);
@@ -119,13 +120,13 @@ public final class EntityDirectory {
             List<ChildRecord> found) {
         EntityMessage.EntityFilter page = new EntityMessage.EntityFilter(
                 found.isEmpty() ? filter.after() : found.getLast().key().value(), filter.prefix(), filter.search(),
-                Math.min(PAGE, filter.limit() - found.size()));
+                Math.min(PAGE.get(), filter.limit() - found.size()));
         return request(member, () -> CompletableFuture.supplyAsync(() -> list(page), THREADS),
                 (node, number) -> new EntityMessage.ListEntities(node, number, page), LOOKUP_TIMEOUT)
             .exceptionally((_) -> List.of())
             .thenCompose((records) -> {
                 found.addAll(records);
-                return (records.size() == PAGE && found.size() < filter.limit()) ? list(member, filter, found)
+                return (records.size() == PAGE.get() && found.size() < filter.limit()) ? list(member, filter, found)
                         : CompletableFuture.completedFuture(found);
             });
     }

@@ -8,6 +8,7 @@ import java.util.function.IntSupplier;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.WorkKind;
+import io.processhub.internal.size.Size;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PacedClose {
 
-    static final int MIN_ENTITIES = 32;
+    static final Size MIN_ENTITIES = Size.of("PacedClose.MIN_ENTITIES", 32);
 
     private static final WorkKind CLOSE = WorkKind.of("range-close", 4, 64);
 
@@ -46,7 +47,7 @@ final class PacedClose {
         boolean orderly = effect instanceof Effect.AwaitWork || !this.moving
                 && (effect instanceof Effect.FreezeChild || effect instanceof Effect.StopChild stop && stop.orderly());
         this.moving = effect instanceof Effect.AwaitWork || this.moving && !(effect instanceof Effect.ResumeWork);
-        if (orderly && this.entities.getAsInt() >= MIN_ENTITIES) {
+        if (orderly && this.entities.getAsInt() >= MIN_ENTITIES.get()) {
             this.waiting = action;
             this.background.execute(CLOSE, "", (_) -> close());
         }

@@ -17,6 +17,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
 import org.slf4j.Logger;
 
 /**
@@ -28,7 +29,7 @@ public final class RangeConversion {
 
     private static final Logger log = EscapingLogger.of(RangeConversion.class);
 
-    private static final int BATCH = 500;
+    private static final Size BATCH = Size.of("RangeConversion.BATCH", 500);
 
     private final RangeRules rules;
 
@@ -71,7 +72,7 @@ public final class RangeConversion {
         boolean pending = !this.stopping.isEmpty();
         List<ChildRecord> obsolete = new ArrayList<>();
         this.rules.view().forEach((row) -> {
-            if (obsolete.size() < BATCH && this.rules.mustStop(row) && !this.stopping.contains(row.key())) {
+            if (obsolete.size() < BATCH.get() && this.rules.mustStop(row) && !this.stopping.contains(row.key())) {
                 obsolete.add(row);
             }
         });

@@ -15,6 +15,7 @@ import io.processhub.ChildSpec;
 import io.processhub.StartResult;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.size.Size;
 
 /**
  * Starts the remaining ranges of an entity type that has many IDs, before their first
@@ -30,7 +31,7 @@ public final class RangeStarter {
      */
     static final int THRESHOLD = 128;
 
-    private static final int BATCH = 32;
+    private static final Size BATCH = Size.of("RangeStarter.BATCH", 32);
 
     private final Map<String, List<ChildKey>> ranges = new LinkedHashMap<>();
 
@@ -68,7 +69,7 @@ public final class RangeStarter {
         if (failed || !this.calm.getAsBoolean()) {
             return false;
         }
-        List<ChildSpec> next = this.ranges.keySet().stream().flatMap(this::missing).limit(BATCH).toList();
+        List<ChildSpec> next = this.ranges.keySet().stream().flatMap(this::missing).limit(BATCH.get()).toList();
         if (!next.isEmpty()) {
             this.batch = this.starts.apply(next)
                 .handle((result, failure) -> failure == null && result.errors().isEmpty());

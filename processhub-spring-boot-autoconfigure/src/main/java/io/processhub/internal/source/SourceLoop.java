@@ -38,6 +38,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.runtime.Requester;
 import io.processhub.internal.runtime.Threads;
+import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +53,7 @@ final class SourceLoop {
     private static final Logger log = EscapingLogger.of(SourceLoop.class);
 
     /** The maximum number of children in one request. */
-    private static final int BATCH = 1000;
+    private static final Size BATCH = Size.of("SourceLoop.BATCH", 1000);
 
     /**
      * The maximum number of refresh requests that wait for a blocked source. Further
@@ -431,8 +432,8 @@ final class SourceLoop {
     private static <T, R> int inBatches(List<T> all, Function<Collection<T>, Future<R>> call,
             Function<R, Integer> count) throws InterruptedException {
         int done = 0;
-        for (int from = 0; from < all.size(); from += BATCH) {
-            done += count.apply(result(call.apply(all.subList(from, Math.min(all.size(), from + BATCH)))));
+        for (int from = 0; from < all.size(); from += BATCH.get()) {
+            done += count.apply(result(call.apply(all.subList(from, Math.min(all.size(), from + BATCH.get())))));
         }
         return done;
     }

@@ -62,10 +62,10 @@ class LoopQueueTest {
         BatchLimit leased = new BatchLimit(Duration.ofSeconds(1));
         BatchLimit free = new BatchLimit(null);
         IntStream.range(0, 100).forEach((_) -> leased.record(1, true));
-        assertThat(leased.get()).isEqualTo(BatchLimit.MAX_WITH_LEASE);
+        assertThat(leased.get()).isEqualTo(BatchLimit.MAX_WITH_LEASE.get());
         List.of(leased, free).forEach((limit) -> limit.record(Duration.ofSeconds(1).toNanos(), true));
         leased.record(1, false);
-        assertThat(leased.get()).isEqualTo(BatchLimit.MIN);
+        assertThat(leased.get()).isEqualTo(BatchLimit.MIN.get());
         assertThat(free.get()).isEqualTo(Outbox.BATCH.get());
     }
 

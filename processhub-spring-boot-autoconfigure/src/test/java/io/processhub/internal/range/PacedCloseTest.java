@@ -28,9 +28,9 @@ class PacedCloseTest {
             new PacedClose(this.background, ending::decrementAndGet).execute(ORDERLY, () -> {
             });
         }
-        close("large", PacedClose.MIN_ENTITIES);
-        close("small", PacedClose.MIN_ENTITIES - 1);
-        close("aborted", PacedClose.MIN_ENTITIES).execute(new Effect.StopChild(ChildKey.of("range"), 1, 1, false),
+        close("large", PacedClose.MIN_ENTITIES.get());
+        close("small", PacedClose.MIN_ENTITIES.get() - 1);
+        close("aborted", PacedClose.MIN_ENTITIES.get()).execute(new Effect.StopChild(ChildKey.of("range"), 1, 1, false),
                 () -> this.executed.add("abort"));
         assertThat(this.executed).containsExactly("small", "aborted", "abort");
         ending.set(0);
@@ -39,7 +39,7 @@ class PacedCloseTest {
 
     @Test
     void entitiesThatNeverEndDoNotBlockOtherRanges() {
-        IntStream.range(0, 20).forEach((_) -> close("hanging", PacedClose.MIN_ENTITIES));
+        IntStream.range(0, 20).forEach((_) -> close("hanging", PacedClose.MIN_ENTITIES.get()));
         await().untilAsserted(() -> assertThat(this.executed).hasSize(20));
     }
 
