@@ -162,7 +162,7 @@ final class PeriodicWork {
         if (database != null) {
             this.progress.watchMessages(poll("poll the stored messages", this.messages));
             poll("delete expired messages and keys", new MessagePurge(database, this.member.locator()::pollsFor));
-            start(this.hosting.delivery().job());
+            this.hosting.delivery().jobs().forEach(this::start);
         }
         poll("search for stored types that no member defines", this.undefinedTypes);
         poll("resume the entities of stopped ranges", resumer());

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import io.processhub.ChildKey;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubException;
+import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.MessageAttempt.Outcome;
@@ -88,6 +89,11 @@ public final class MessageDelivery implements MessageOutbox {
      */
     private final Set<ChildKey> executing = ConcurrentHashMap.newKeySet();
 
+    /** Runs apart from the poll, which can take long. */
+    private final Job retries = Job
+        .onDemand(DueWork.INTERVAL.dividedBy(2), "queue the retries of messages", this::queueRetries)
+        .blocking();
+
     private final StatementLimit connections = new StatementLimit();
 
     /** What can happen to a message. */
@@ -157,8 +163,8 @@ public final class MessageDelivery implements MessageOutbox {
         return this.attempts;
     }
 
-    public Job job() {
-        return this.limitedTurns.job();
+    public List<Job> jobs() {
+        return List.of(this.limitedTurns.job(), this.retries);
     }
 
     /** Handle a message from another member, or from this one, without blocking. */
@@ -294,16 +300,18 @@ public final class MessageDelivery implements MessageOutbox {
     private void remind(ChildKey receiver, long time) {
         if (this.reminders.size() < MAX_REMINDERS.get()) {
             this.reminders.merge(receiver, time, Math::min);
+            this.retries.wake();
         }
     }
 
-    void queueRetries(long now) {
-        this.attempts.logRepeatedFailures();
+    private boolean queueRetries() {
+        long now = now();
         this.reminders.forEach((receiver, time) -> {
             if (time <= now && this.reminders.remove(receiver, time)) {
                 this.queue.addToBacklog(receiver);
             }
         });
+        return !this.reminders.isEmpty();
     }
 
     /**

@@ -113,8 +113,12 @@ public final class MessagePoller implements DueWork.Source {
     private void checkSnapshots(MessageStore store) {
         try {
             if (Time.hasPassed(this.nextSnapshotCheck)) {
+                long begin = Time.nanos();
                 store.checkSnapshots();
-                this.nextSnapshotCheck = Time.after(DueWork.INTERVAL.multipliedBy(2).dividedBy(3));
+                // A slow check must not take most of the poll's time.
+                Duration duration = Time.since(begin);
+                this.nextSnapshotCheck = Time.after((duration.compareTo(DueWork.INTERVAL.multipliedBy(2)) > 0)
+                        ? duration.multipliedBy(5) : DueWork.INTERVAL.multipliedBy(2).dividedBy(3));
             }
         }
         catch (RuntimeException ex) {
@@ -124,7 +128,7 @@ public final class MessagePoller implements DueWork.Source {
     }
 
     private void findReceivers(MessageStore store, long now) {
-        this.delivery.queueRetries(now);
+        this.delivery.attempts().logRepeatedFailures();
         this.delivery.limits().startDispatchers();
         resume(store, now);
         int turns = this.delivery.queue().takeTurnCount();

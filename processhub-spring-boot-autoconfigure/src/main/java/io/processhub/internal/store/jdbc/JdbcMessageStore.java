@@ -615,7 +615,7 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public List<Due> findDue(long now, Due after, int limit) {
-        return this.executor.poll((session) -> {
+        return this.executor.execute((session) -> {
             long start = after.equals(Due.START) ? queries(session).startOf(session, queue(Status.PENDING), now)
                     : after.readyAt();
             return query(session,
@@ -629,7 +629,7 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public void checkSnapshots() {
-        this.executor.poll((session) -> {
+        this.executor.execute((session) -> {
             queries(session).checkSnapshots(session);
             return true;
         });
@@ -685,7 +685,7 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public Backlog backlog(long now) {
-        return this.executor.poll((session) -> {
+        return this.executor.execute((session) -> {
             String oldest = "(select ready_at from " + this.table
                     + " where queue = ? and ready_at between ? and ? order by queue, ready_at"
                     + session.dialect().limit(Backlog.MAX_COUNT) + ")";

@@ -106,7 +106,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         this.driver = driver;
         this.target = target;
         this.settings = settings;
-        this.polls = new Semaphore(Math.max(1, settings.size() / 2), true);
+        this.polls = new Semaphore(Math.max(1, settings.size() / 4), true);
     }
 
     /** Borrow a connection, waiting until one is free or the thread is interrupted. */
@@ -318,7 +318,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         return this.primary.latency();
     }
 
-    /** Return the permits that limit polls to half of the connections. */
+    /** Return the permits that limit polls to a quarter of the connections. */
     Semaphore polls() {
         return this.polls;
     }

@@ -153,7 +153,7 @@ final class SessionWatchdog {
      * the last call.
      */
     boolean check() {
-        return this.executor.poll((session) -> {
+        return this.executor.execute((session) -> {
             Dialect.SessionQueries queries = session.dialect().sessionQueries();
             if (queries == null) {
                 return false;

@@ -166,7 +166,8 @@ public final class SqlExecutor {
 
     /**
      * Run periodic work as {@link #execute} does, but leave connections to the calls. On
-     * a slow database, polls would otherwise occupy all of them.
+     * a slow database, polls would otherwise occupy all of them. The polls for messages
+     * and for a failover are too urgent for this.
      */
     public <T> T poll(Work<T> work) {
         if (!(this.database instanceof HubConnectionPool pool)) {
