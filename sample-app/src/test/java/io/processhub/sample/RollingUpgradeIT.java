@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 class RollingUpgradeIT {
 
-    private static final String RELEASE = "e946f6d5";
+    private static final String RELEASE = "1193e669";
 
     private static final int MEMBERS = 3;
 

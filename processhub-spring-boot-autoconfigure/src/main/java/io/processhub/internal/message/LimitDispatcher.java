@@ -146,7 +146,8 @@ final class LimitDispatcher {
             }
             OpenTurn turn = this.turns.remove(report.turn());
             OpenTurn timed = (turn != null) ? turn : this.overdue.remove(report.member());
-            if (timed != null && timed.number() == report.turn() && timed.offeredAt() instanceof Long offeredAt) {
+            Long offeredAt = (timed != null && timed.number() == report.turn()) ? timed.offeredAt() : null;
+            if (offeredAt != null) {
                 this.responseTimes.put(report.member(), Time.since(offeredAt));
             }
             if (turn != null) {

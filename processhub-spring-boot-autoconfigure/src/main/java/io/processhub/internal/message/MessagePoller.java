@@ -58,6 +58,9 @@ public final class MessagePoller implements DueWork.Source {
 
     private Due sweep = Due.START;
 
+    /** A pass that followed a growing backlog would never end. */
+    private long sweepEnd;
+
     /** The lanes without a limit whose messages were passed over because of a pause. */
     private final Set<Flow> paused = new HashSet<>();
 
@@ -186,7 +189,8 @@ public final class MessagePoller implements DueWork.Source {
     private void advanceSweep(MessageStore store, long now, int turns) {
         long wanted = 2L * turns;
         for (int page = 0; page < MAX_PAGES.get(); page++) {
-            List<Due> due = findDue(store, now, this.sweep);
+            this.sweepEnd = this.sweep.equals(Due.START) ? now : this.sweepEnd;
+            List<Due> due = findDue(store, this.sweepEnd, this.sweep);
             List<ChildKey> own = route(due, now, this.census::addToSweep);
             own.forEach(this.delivery.queue()::addToBacklog);
             this.head = (this.sweep.equals(Due.START) && isFew(due)) ? Due.START : this.head;
