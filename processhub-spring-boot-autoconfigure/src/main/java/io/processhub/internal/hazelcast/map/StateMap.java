@@ -91,7 +91,7 @@ final class StateMap implements EntityCatalog {
         long end = Time.after(timeout);
         try {
             IMap<StateKey, StateEntry> map = this.hazelcast.getMap(this.name);
-            Map<StateCommand, List<CompletableFuture<Optional<StateEntry>>>> reads = new IdentityHashMap<>();
+            IdentityHashMap<StateCommand, List<CompletableFuture<Optional<StateEntry>>>> reads = new IdentityHashMap<>();
             writes.forEach((write) -> reads.put(write, MapOperations.readBackups(map, new StateKey(write.key()))));
             Map<ChildKey, StateCopy> responses = new HashMap<>();
             for (StateCommand write : writes) {
