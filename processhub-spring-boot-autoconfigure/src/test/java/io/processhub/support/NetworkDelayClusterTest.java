@@ -18,7 +18,7 @@ class NetworkDelayClusterTest {
     void remoteOperationsTakeARoundTrip() {
         try (HazelcastMembers members = new HazelcastMembers(2); NetworkDelay network = new NetworkDelay()) {
             IMap<Integer, Integer> map = members.get(0).getMap("delayed");
-            map.size();
+            var _ = map.size();
             network.setRoundTrip(Duration.ofMillis(600));
             long begin = System.nanoTime();
             TestApplications.get(CompletableFuture.allOf(IntStream.range(0, 2000)

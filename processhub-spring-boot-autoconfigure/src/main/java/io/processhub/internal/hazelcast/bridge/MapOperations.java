@@ -20,6 +20,7 @@ import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.operation.GetEntryViewOperation;
 import com.hazelcast.map.impl.proxy.MapProxyImpl;
 import com.hazelcast.spi.impl.NodeEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs Hazelcast entry processors without blocking. Every callback on a Hazelcast future
@@ -33,7 +34,8 @@ public final class MapOperations {
     }
 
     /** Process one entry, like {@link IMap#submitToKey}. */
-    public static <R> CompletionStage<R> submit(IMap<?, ?> map, Object key, EntryProcessor<?, ?, R> processor) {
+    public static <R extends @Nullable Object> CompletionStage<R> submit(IMap<?, ?> map, Object key,
+            EntryProcessor<?, ?, R> processor) {
         MapProxyImpl<?, ?> proxy = (MapProxyImpl<?, ?>) map;
         return proxy.executeOnKeyInternal(key, processor)
             .thenApplyAsync((result) -> proxy.getNodeEngine().<R>toObject(result), Thread::startVirtualThread);

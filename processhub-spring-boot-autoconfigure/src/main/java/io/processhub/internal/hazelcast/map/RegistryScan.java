@@ -83,8 +83,8 @@ final class RegistryScan {
      * @return awaits the response and compares it with the view
      */
     private Runnable request(IMap<Integer, RegistryBucket> map, int number, List<ChildRecord> viewed) {
-        CompletableFuture<RegistryBucket> response = MapOperations
-            .<RegistryBucket>submit(map, number, new ReadIfDifferent(RegistryView.digest(viewed)))
+        CompletableFuture<@Nullable RegistryBucket> response = MapOperations
+            .<@Nullable RegistryBucket>submit(map, number, new ReadIfDifferent(RegistryView.digest(viewed)))
             .toCompletableFuture();
         return () -> {
             try {
@@ -100,7 +100,7 @@ final class RegistryScan {
         };
     }
 
-    private static @Nullable RegistryBucket await(CompletableFuture<RegistryBucket> response,
+    private static @Nullable RegistryBucket await(CompletableFuture<@Nullable RegistryBucket> response,
             IMap<Integer, RegistryBucket> map, int number) {
         try {
             return response.join();

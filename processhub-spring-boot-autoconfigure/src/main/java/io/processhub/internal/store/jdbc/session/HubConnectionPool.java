@@ -127,7 +127,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         }
         catch (InterruptedException ex) {
             update(() -> {
-                if (!this.waiting.remove(request) && !request.isCompletedExceptionally()) {
+                if (!this.waiting.removeIf((other) -> other == request) && !request.isCompletedExceptionally()) {
                     this.idle.push(request.join());
                 }
             });
