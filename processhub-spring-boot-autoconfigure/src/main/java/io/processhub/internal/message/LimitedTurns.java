@@ -256,7 +256,11 @@ final class LimitedTurns {
         }
 
         private boolean acquire(Limit limit, String groupKey, Allowance allowance, long deadline) {
-            Permits.Permit permit = LimitedTurns.this.permits.acquire(limit.name(), groupKey, allowance, deadline);
+            Permits permits = LimitedTurns.this.permits;
+            // A suspended turn resumes on the receiver's thread, and so holds up its
+            // calls.
+            Permits.Permit permit = this.suspended ? permits.tryAcquire(limit.name(), groupKey, allowance, deadline)
+                    : permits.acquire(limit.name(), groupKey, allowance, deadline);
             return permit != null && this.held.add(permit);
         }
 

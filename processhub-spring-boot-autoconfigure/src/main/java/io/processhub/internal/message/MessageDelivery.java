@@ -117,7 +117,7 @@ public final class MessageDelivery implements MessageOutbox {
         this.inboxes = new Inboxes(store, clock, receivers.types(),
                 new MessagePauses(store, clock, this.limits::current));
         this.attempts = new MessageAttempts(this, settings.messages(), json, this.inboxes);
-        Permits permits = new Permits(members);
+        Permits permits = new Permits(members, members.cluster().texts());
         this.limitedTurns = new LimitedTurns(this, members, receivers, permits);
         this.stalls = new MessageStalls(receivers, this.inboxes, this.limits, permits);
         this.groups = new GroupBacklogs(this.limits.census(), this.inboxes);

@@ -57,9 +57,9 @@ final class Permits {
 
     private volatile boolean closed;
 
-    Permits(Members members) {
+    Permits(Members members, SharedTexts texts) {
         this.members = members;
-        this.texts = members.cluster().texts();
+        this.texts = texts;
     }
 
     /**
@@ -68,17 +68,28 @@ final class Permits {
      * @param group the hash of a group, or an empty text for the whole limit
      */
     @Nullable Permit acquire(String limit, String group, Allowance allowance, long deadline) {
-        CompletableFuture<@Nullable Permit> request = new CompletableFuture<>();
-        synchronized (this) {
-            if (this.closed) {
-                return null;
-            }
-            Table table = this.tables.computeIfAbsent(keyOf(limit, group), (key) -> new Table(key, limit, allowance));
-            table.share.setAllowance(allowance);
-            table.waiting.add(new Request(request, deadline, table.exchanges));
-            table.changed();
+        return request(limit, group, allowance, deadline).join();
+    }
+
+    /** Like {@link #acquire}, but give up at the deadline even during an exchange. */
+    @Nullable Permit tryAcquire(String limit, String group, Allowance allowance, long deadline) {
+        return request(limit, group, allowance, deadline)
+            .completeOnTimeout(null, deadline - Time.nanos(), TimeUnit.NANOSECONDS)
+            .join();
+    }
+
+    private synchronized CompletableFuture<@Nullable Permit> request(String limit, String group, Allowance allowance,
+            long deadline) {
+        CompletableFuture<@Nullable Permit> result = new CompletableFuture<>();
+        if (this.closed) {
+            result.complete(null);
+            return result;
         }
-        return request.join();
+        Table table = this.tables.computeIfAbsent(keyOf(limit, group), (key) -> new Table(key, limit, allowance));
+        table.share.setAllowance(allowance);
+        table.waiting.add(new Request(result, deadline, table.exchanges));
+        table.changed();
+        return result;
     }
 
     private static String keyOf(String limit, String group) {
@@ -208,6 +219,7 @@ final class Permits {
             LimitShare.Proposal proposal;
             synchronized (Permits.this) {
                 this.exchanges++;
+                this.waiting.removeIf((request) -> request.result().isDone());
                 proposal = this.share.propose(LimitShare.decode(stored), this.waiting.size(), present, Time.nanos());
             }
             String next = LimitShare.encode(proposal.table());
