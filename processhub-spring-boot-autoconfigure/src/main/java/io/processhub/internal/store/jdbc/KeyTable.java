@@ -18,6 +18,7 @@ import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore.KeyId;
+import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
@@ -70,23 +71,35 @@ record KeyTable(String table, String hubId, Duration retention) {
     }
 
     private Sql whereChildren(List<ChildKey> rows) {
-        return new Sql(" where ").each(rows, "id between ? and ?", " or ",
-                (row) -> List.of(id(new KeyId(row, new UUID(0, 0))), id(new KeyId(row, new UUID(-1, -1)))));
+        return new Sql(" where ").each(rows, "id between ? and ?", " or ", this::rangeOf);
+    }
+
+    private List<Object> rangeOf(ChildKey row) {
+        return List.of(id(new KeyId(row, new UUID(0, 0))), id(new KeyId(row, new UUID(-1, -1))));
     }
 
     /** Return the children that need {@link #shrink}. */
     Set<ChildKey> findLarge(SqlSession session, List<ChildKey> rows) throws SQLException {
         Set<ChildKey> large = new HashSet<>();
         for (List<ChildKey> part : session.split(rows, (_) -> 0)) {
-            Sql sql = new Sql("");
-            for (int i = 0; i < part.size(); i++) {
-                sql.add(((i > 0) ? " union all " : "") + "(select " + i + " from " + this.table)
-                    .add(whereChild(part.get(i)))
-                    .add(" order by id" + session.dialect().rowAfter(10 * PURGE_SIZE.get()) + ")");
-            }
-            large.addAll(session.query(sql, (found) -> part.get(found.getInt(1))));
+            large.addAll(session.query(selectLarge(session, part), (found) -> part.get(found.getInt(1))));
         }
         return large;
+    }
+
+    private Sql selectLarge(SqlSession session, List<ChildKey> rows) {
+        int size = 10 * PURGE_SIZE.get();
+        CombinedStatements combined = session.dialect().combinedStatements();
+        if (combined != null) {
+            return combined.findLargeKeyRanges(this.table, rows.stream().map(this::rangeOf).toList(), size);
+        }
+        Sql sql = new Sql("");
+        for (int i = 0; i < rows.size(); i++) {
+            sql.add(((i > 0) ? " union all " : "") + "(select " + i + " from " + this.table)
+                .add(whereChild(rows.get(i)))
+                .add(" order by id" + session.dialect().rowAfter(size) + ")");
+        }
+        return sql;
     }
 
     /**
@@ -103,8 +116,12 @@ record KeyTable(String table, String hubId, Duration retention) {
     }
 
     void deleteAll(SqlSession session, List<ChildKey> rows) throws SQLException {
+        // The combined statement would change settings of the application's transaction.
+        CombinedStatements combined = session.isShared() ? null : session.dialect().combinedStatements();
         for (List<ChildKey> part : session.split(rows, (_) -> 0)) {
-            session.update(session.dialect().deleteFrom(this.table).add(whereChildren(part)));
+            session.update(
+                    (combined != null) ? combined.deleteKeyRanges(this.table, part.stream().map(this::rangeOf).toList())
+                            : session.dialect().deleteFrom(this.table).add(whereChildren(part)));
         }
     }
 

@@ -6,8 +6,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+
+import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
@@ -16,6 +19,7 @@ import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import io.processhub.internal.store.TransactionalStore.Commit;
+import io.processhub.internal.store.TransactionalStore.KeyId;
 import io.processhub.runtime.EntityStore;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.TestApplications;
@@ -24,6 +28,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -68,15 +73,37 @@ class SharedStatementsTest {
                     + " select 'hub', n, 1, 0 from generate_series(0, 1001) n");
         try (FreezingRelay relay = new FreezingRelay(this.server.url());
                 SingleConnectionDataSource database = new SingleConnectionDataSource(relay.url(), true)) {
-            JdbcTransactionalStore store = new JdbcTransactionalStore(database, TABLES, "hub",
-                    new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
-                            Duration.ofDays(1), InstantSource.system()));
+            JdbcTransactionalStore store = storeOn(database);
             delete(store, relay, IntStream.of(0));
 
             int one = delete(store, relay, IntStream.of(1));
 
             assertThat(delete(store, relay, IntStream.range(2, 1002))).isEqualTo(one);
         }
+    }
+
+    @Test
+    void manyDeletionsRemoveOnlyTheirOwnKeys() throws IOException {
+        TABLES.createForTransactions(this.server.database());
+        JdbcTemplate jdbc = this.server.jdbc();
+        jdbc.execute("insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version)"
+                + " select 'hub', n, 1, 0 from generate_series(0, 999) n");
+        KeyTable keys = new KeyTable("PROCESSHUB_KEY", "hub", Duration.ofDays(1));
+        String insert = "insert into PROCESSHUB_KEY (id, hub_id, arguments, received_at)"
+                + " select left(?, 32) || md5(n::text), 'hub', 0, 0 from generate_series(1, ?) n";
+        Map.of("0", 3, "999", 12_000, "other", 5)
+            .forEach((row, count) -> jdbc.update(insert, keys.id(new KeyId(ChildKey.of(row), new UUID(0, 0))), count));
+        try (FreezingRelay relay = new FreezingRelay(this.server.url());
+                SingleConnectionDataSource database = new SingleConnectionDataSource(relay.url(), true)) {
+            delete(storeOn(database), relay, IntStream.range(0, 1000));
+        }
+
+        assertThat(jdbc.queryForObject("select count(*) from PROCESSHUB_KEY", Long.class)).isEqualTo(5);
+    }
+
+    private static JdbcTransactionalStore storeOn(DataSource database) {
+        return new JdbcTransactionalStore(database, TABLES, "hub", new JdbcTransactionalStore.Settings(
+                TestApplications.LONG, TestApplications.LONG, Duration.ofDays(1), InstantSource.system()));
     }
 
     private static int delete(JdbcTransactionalStore store, FreezingRelay relay, IntStream entities) {

@@ -27,6 +27,15 @@ public interface CombinedStatements {
     record Messages(String table, List<String> columns, List<List<Object>> consumed, List<List<Object>> sent) {
     }
 
+    /**
+     * Select the indexes of the ranges that have more than the given number of keys.
+     * @param ranges the first and the last ID of each range
+     */
+    Sql findLargeKeyRanges(String table, List<List<Object>> ranges, int size);
+
+    /** Delete the keys in some ranges, given as the first and the last ID of each. */
+    Sql deleteKeyRanges(String table, List<List<Object>> ranges);
+
     /** Insert rows or raise their epochs, and select those that were changed. */
     Sql raiseEpochs(EntityTable table, List<ChildKey> keys, Map<ChildKey, Long> epochs, long version);
 

@@ -151,6 +151,29 @@ final class PostgresEntitySql implements CombinedStatements {
         }).size();
     }
 
+    @Override
+    public Sql findLargeKeyRanges(String table, List<List<Object>> ranges, int size) {
+        return new Sql(PostgresDialect.BY_INDEX + "select place - 1")
+            .add(fromKeyRanges(table, ranges, " offset " + size + " limit 1"));
+    }
+
+    @Override
+    public Sql deleteKeyRanges(String table, List<List<Object>> ranges) {
+        return new Sql(PostgresDialect.BY_INDEX + "delete from " + table + " where id = any (array(select id")
+            .add(fromKeyRanges(table, ranges, ""))
+            .add("))");
+    }
+
+    /**
+     * With a condition for each range, PostgreSQL would take seconds for a large batch.
+     */
+    private static Sql fromKeyRanges(String table, List<List<Object>> ranges, String limit) {
+        return new Sql(
+                " from unnest(?::text[], ?::text[]) with ordinality r (low, high, place)," + " lateral (select id from "
+                        + table + " where id between low and high order by id" + limit + ") k",
+                Sql.textColumns(ranges));
+    }
+
     private static Sql insertMessages(Messages messages) {
         String columns = String.join(", ", messages.columns());
         String arrays = messages.columns()
