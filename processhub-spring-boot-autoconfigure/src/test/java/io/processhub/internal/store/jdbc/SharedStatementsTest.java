@@ -78,7 +78,9 @@ class SharedStatementsTest {
 
             int one = delete(store, relay, IntStream.of(1));
 
-            assertThat(delete(store, relay, IntStream.range(2, 1002))).isEqualTo(one);
+            // The response to BEGIN can overtake the rest of a large request, which the
+            // relay counts as a round trip.
+            assertThat(delete(store, relay, IntStream.range(2, 1002))).isLessThanOrEqualTo(one + 1);
         }
     }
 
