@@ -17,6 +17,7 @@ import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.protocol.DurableRecords;
 import io.processhub.internal.runtime.ChildTable;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.runtime.RegistryStore;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,8 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
 
     private boolean hasReadAhead;
 
+    private volatile long readAheadUntil;
+
     private final MergeWrites mergeWrites = new MergeWrites();
 
     public RegistryMapStore(RegistryStore store) {
@@ -70,7 +73,7 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
     private List<ChildRecord> read(int bucket) {
         readAheadOnce();
         List<ChildRecord> known = this.readAhead.remove(bucket);
-        return (known != null) ? known : this.store.load(bucket);
+        return (known != null && !Time.hasPassed(this.readAheadUntil)) ? known : this.store.load(bucket);
     }
 
     /**
@@ -85,6 +88,7 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
                 Map<Integer, List<ChildRecord>> rows = table.load(all)
                     .stream()
                     .collect(Collectors.groupingBy((row) -> ChildTable.bucketOf(row.key())));
+                this.readAheadUntil = Time.after(READ_AHEAD_VALIDITY);
                 all.forEach((bucket) -> this.readAhead.put(bucket, rows.getOrDefault(bucket, List.of())));
                 Scheduler.SHARED.after(READ_AHEAD_VALIDITY, this.readAhead::clear);
             }
@@ -131,6 +135,7 @@ public final class RegistryMapStore implements MapStore<Integer, RegistryBucket>
         if (change.isEmpty()) {
             return;
         }
+        this.readAhead.remove(bucket);
         try {
             if (this.store instanceof ChildTable table) {
                 table.save(bucket, change.written(), change.deleted(), change.replaced());

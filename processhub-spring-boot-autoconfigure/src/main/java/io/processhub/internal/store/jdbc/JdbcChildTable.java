@@ -1,5 +1,6 @@
 package io.processhub.internal.store.jdbc;
 
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
@@ -56,7 +58,7 @@ public final class JdbcChildTable implements ChildTable {
 
     private final SharedRequests<List<Change>, Boolean> saves = new SharedRequests<>(this::saveTogether);
 
-    private final SharedRequests<Integer, Map<Integer, List<ChildRecord>>> loads = new SharedRequests<>(
+    private final SharedRequests<Integer, Map<Integer, List<Optional<ChildRecord>>>> loads = new SharedRequests<>(
             this::loadByBucket);
 
     /**
@@ -224,7 +226,9 @@ public final class JdbcChildTable implements ChildTable {
 
     @Override
     public List<ChildRecord> load(int bucket) {
-        return this.loads.execute(bucket, 0).getOrDefault(bucket, List.of());
+        List<Optional<ChildRecord>> rows = this.loads.execute(bucket, 0).getOrDefault(bucket, List.of());
+        return rows.stream().allMatch(Optional::isPresent) ? rows.stream().map(Optional::orElseThrow).toList()
+                : this.executor.execute((session) -> session.query(select(List.of(bucket)), ChildColumns::read));
     }
 
     @Override
@@ -232,13 +236,22 @@ public final class JdbcChildTable implements ChildTable {
         return this.executor.poll((session) -> session.query(select(List.copyOf(buckets)), ChildColumns::read));
     }
 
-    private Map<Integer, List<ChildRecord>> loadByBucket(List<Integer> buckets) {
-        return this.executor
-            .execute((session) -> session.query(select(buckets),
-                    (row) -> Map.entry(row.getInt("bucket"), ChildColumns.read(row))))
+    private Map<Integer, List<Optional<ChildRecord>>> loadByBucket(List<Integer> buckets) {
+        return this.executor.execute(
+                (session) -> session.query(select(buckets), (row) -> Map.entry(row.getInt("bucket"), readIfValid(row))))
             .stream()
             .collect(Collectors.groupingBy(Map.Entry::getKey,
                     Collectors.mapping(Map.Entry::getValue, Collectors.toUnmodifiableList())));
+    }
+
+    /** An invalid row must fail only the load of its own bucket. */
+    private static Optional<ChildRecord> readIfValid(ResultSet row) {
+        try {
+            return Optional.of(ChildColumns.read(row));
+        }
+        catch (SQLException | RuntimeException ex) {
+            return Optional.empty();
+        }
     }
 
     private Sql select(List<Integer> buckets) {

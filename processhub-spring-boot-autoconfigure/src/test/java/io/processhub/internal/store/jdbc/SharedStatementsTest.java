@@ -66,6 +66,23 @@ class SharedStatementsTest {
     }
 
     @Test
+    void anInvalidRowFailsOnlyTheLoadOfItsBucket() {
+        TABLES.create(this.server.database());
+        JdbcRegistryStore store = new JdbcRegistryStore(this.server.database(), TABLES, "hub", Set.of(),
+                TestApplications.LONG);
+        store.save(64, List.of(JdbcRegistryContract.row("invalid", 1, 1, 1, 0)), List.of());
+        this.server.jdbc().execute("update PROCESSHUB_CHILD set child_key = ''");
+
+        List<CompletableFuture<?>> loads = IntStream.range(0, 128)
+            .<CompletableFuture<?>>mapToObj(
+                    (bucket) -> CompletableFuture.runAsync(() -> store.load(bucket), Thread::startVirtualThread))
+            .toList();
+
+        assertThat(IntStream.range(0, 128).filter((i) -> loads.get(i).handle((_, ex) -> ex != null).join()))
+            .containsExactly(64);
+    }
+
+    @Test
     void manyDeletionsTakeAsManyRoundTripsAsOne() throws IOException {
         TABLES.createForTransactions(this.server.database());
         this.server.jdbc()

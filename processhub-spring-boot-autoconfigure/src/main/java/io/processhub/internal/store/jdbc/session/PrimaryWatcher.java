@@ -47,6 +47,9 @@ final class PrimaryWatcher {
     /** When the current connection's response is late, if it is waiting for one. */
     private @Nullable Long lateAt;
 
+    /** Whether the current connection has been late, and has not responded since. */
+    private boolean suspect;
+
     private volatile long responses;
 
     private volatile Duration latency = Duration.ZERO;
@@ -66,6 +69,7 @@ final class PrimaryWatcher {
         }
         boolean late = this.lateAt != null && Time.hasPassed(this.lateAt);
         if (this.login == null && (late || Time.hasPassed(this.nextLogin))) {
+            this.suspect |= late;
             this.lateAt = null;
             this.loginAt = Time.nanos();
             this.login = Threads.virtual("processhub-primary-check").start(() -> run(driver));
@@ -84,8 +88,9 @@ final class PrimaryWatcher {
         abort(last);
     }
 
+    /** A late connection counts only until the attempt to replace it has failed. */
     synchronized boolean covers(String server) {
-        return this.current != null && this.current.server().equals(server);
+        return this.current != null && this.current.server().equals(server) && (!this.suspect || this.login != null);
     }
 
     /** Return how often the server has responded. */
@@ -151,6 +156,7 @@ final class PrimaryWatcher {
         if (!tracked.equals(this.current)) {
             return false;
         }
+        this.suspect = false;
         this.lateAt = null;
         this.latency = Time.since(sentAt);
         this.responses++;
