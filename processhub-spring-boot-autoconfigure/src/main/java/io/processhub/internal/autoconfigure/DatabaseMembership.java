@@ -13,6 +13,7 @@ import io.processhub.internal.hazelcast.DatabaseDirectory;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.runtime.HubStartException;
 import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.runtime.StartupWait;
 import io.processhub.internal.store.jdbc.JdbcMemberTable;
 import io.processhub.internal.store.jdbc.session.HubConnectionPool;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
@@ -67,6 +68,11 @@ record DatabaseMembership(@Nullable DatabaseDirectory directory, String url,
         schema.prepare(properties);
         DataSource connection = HubDataSources.forStores(database, Math.clamp(durability.connections(), 0, 1), limit,
                 true, schema.tables(), true);
+        if (connection instanceof HubConnectionPool own) {
+            try (StartupWait _ = StartupWait.begin("for a connection to the table of members")) {
+                own.awaitFirstConnection();
+            }
+        }
         MemberTable table = new JdbcMemberTable(new SqlExecutor(connection, limit), schema.memberTable(),
                 cluster.nameOr(applicationName));
         try {

@@ -77,6 +77,9 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             boolean reachable = requireTables(tables, database);
             connections = HubDataSources.forStores(database, size, limit,
                     HubDataSources.isDedicated(database, beans, databases), tables, reachable);
+            if (reachable && connections instanceof HubConnectionPool own) {
+                own.awaitFirstConnection();
+            }
         }
         catch (UnsupportedDatabaseException ex) {
             throw new HubStartException(PREFIX + ".store is jdbc, but " + ex.getMessage() + ".",

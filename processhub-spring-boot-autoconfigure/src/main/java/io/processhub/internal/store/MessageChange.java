@@ -5,6 +5,18 @@ import java.util.List;
 /** A change to the stored messages. */
 public sealed interface MessageChange {
 
+    /**
+     * Return whether changes are few, and only consume messages or insert new ones, so
+     * that they cannot affect each other.
+     */
+    static boolean areIndependent(List<MessageChange> changes) {
+        return sizeOf(changes) <= 1 << 20 && changes.stream()
+            .allMatch((change) -> change instanceof Consume(StoredMessage consumed)
+                    && consumed.status() == StoredMessage.Status.PENDING
+                    || change instanceof Send(StoredMessage message) && !message.isNamed()
+                            && message.status() == StoredMessage.Status.PENDING);
+    }
+
     /** Return the approximate number of bytes that a statement needs for some changes. */
     static int sizeOf(List<MessageChange> changes) {
         return Math.clamp(changes.stream()

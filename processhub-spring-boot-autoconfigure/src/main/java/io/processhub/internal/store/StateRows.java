@@ -49,6 +49,11 @@ public final class StateRows {
     private final StateQueue<Request, StoredState> queue;
 
     /**
+     * The writes that take several round trips, which would delay all others in a batch.
+     */
+    private final StateQueue<Request, StoredState> longWrites;
+
+    /**
      * Opening a row is a commit of its own, which need not wait for that of the writes.
      */
     private final StateQueue<Request, StoredState> openings;
@@ -93,6 +98,7 @@ public final class StateRows {
         this.rollbacks = (database != null && entities instanceof ConditionalEntityStore store)
                 ? new RollbackDetector(store, database) : null;
         this.queue = StateQueue.blocking((batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
+        this.longWrites = StateQueue.blocking((batch) -> requireConclusive(batch, monitor.record(() -> update(batch))));
         this.openings = StateQueue.blocking((batch) -> monitor.record(() -> update(batch)));
     }
 
@@ -172,7 +178,11 @@ public final class StateRows {
     }
 
     CompletableFuture<@Nullable StoredState> send(Request request) {
-        return ((request.command() instanceof StateCommand.Open) ? this.openings : this.queue).send(request);
+        boolean takesLong = request.attachments().purge()
+                || !MessageChange.areIndependent(request.attachments().messages());
+        return ((request.command() instanceof StateCommand.Open) ? this.openings
+                : takesLong ? this.longWrites : this.queue)
+            .send(request);
     }
 
     StoredState response(StateClaim claim, @Nullable StoredState after) {

@@ -199,18 +199,6 @@ final class JdbcMessageStore implements MessageStore {
         return true;
     }
 
-    /**
-     * Return whether changes are few, and only consume messages or insert new ones, so
-     * that they cannot affect each other.
-     */
-    static boolean areIndependent(List<MessageChange> changes) {
-        return MessageChange.sizeOf(changes) <= 1 << 20 && changes.stream()
-            .allMatch((change) -> change instanceof MessageChange.Consume(StoredMessage consumed)
-                    && consumed.status() == Status.PENDING
-                    || change instanceof MessageChange.Send(StoredMessage message) && !message.isNamed()
-                            && message.status() == Status.PENDING);
-    }
-
     /** Return the independent changes of each written row. */
     CombinedStatements.Messages changesOf(List<TransactionalStore.Commit> commits) {
         List<List<Object>> consumed = new ArrayList<>();

@@ -91,7 +91,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
         this.executor = new SqlExecutor(database, settings.timeout());
 
         this.keys = new KeyTable(tables.prefix() + "KEY", hubId, settings.keyRetention());
-        this.messages = new JdbcMessageStore(this.executor, tables.prefix() + "MESSAGE", hubId);
+        this.messages = new JdbcMessageStore(SqlExecutor.forBackground(database, settings.timeout()),
+                tables.prefix() + "MESSAGE", hubId);
         this.entities = new EntityTable(tables.entityTable(), hubId,
                 new RowAddresses(() -> this.messages.longSnapshot() != null));
         this.states = new JdbcEntityStore(database, this.entities, settings.timeout());
@@ -176,7 +177,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public boolean commitMessages(List<MessageChange> changes) {
         Commit commit = Commit.of(changes);
-        Optional<Boolean> shared = JdbcMessageStore.areIndependent(changes)
+        Optional<Boolean> shared = MessageChange.areIndependent(changes)
                 ? this.messageCommits.execute(commit, MessageChange.sizeOf(changes)) : Optional.empty();
         return shared.orElseGet(() -> this.singleCommits.run(() -> commit(List.of(commit))));
     }
@@ -302,7 +303,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 && commits.stream().anyMatch((commit) -> !commit.attachments().isEmpty())
                 && commits.stream()
                     .allMatch((commit) -> commit.write() instanceof Replace && !commit.attachments().purge())
-                && JdbcMessageStore.areIndependent(
+                && MessageChange.areIndependent(
                         commits.stream().flatMap((commit) -> commit.attachments().messages().stream()).toList());
     }
 

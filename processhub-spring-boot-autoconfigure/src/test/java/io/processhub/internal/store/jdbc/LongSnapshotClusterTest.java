@@ -243,6 +243,36 @@ class LongSnapshotClusterTest {
     }
 
     @Test
+    void theOpenWriteIsNamedInsteadOfLaterSnapshots() throws SQLException {
+        try (TestDatabase server = TestDatabase.postgres();
+                Connection earlier = DriverManager.getConnection(server.url());
+                Connection writer = DriverManager.getConnection(server.url());
+                Connection later = DriverManager.getConnection(server.url())) {
+            DurableTables tables = new DurableTables(DurableTables.PREFIX);
+            tables.createForTransactions(server.database());
+            MessageStore store = new JdbcTransactionalStore(server.database(), tables, "hub",
+                    new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
+                            Duration.ofDays(1), InstantSource.system()))
+                .messages();
+            writer.setAutoCommit(false);
+            String pid = new JdbcTemplate(new SingleConnectionDataSource(writer, true))
+                .queryForObject("select pg_backend_pid() where txid_current() > 0", String.class);
+            server.jdbc().execute("select txid_current()");
+            for (Connection reader : List.of(earlier, later)) {
+                new JdbcTemplate(new SingleConnectionDataSource(reader, true))
+                    .execute("begin isolation level repeatable read; select 1");
+            }
+
+            await().until(() -> {
+                store.checkSnapshots();
+                return store.longSnapshot() != null;
+            });
+
+            assertThat(String.valueOf(store.longSnapshot())).contains("PID " + pid + ",");
+        }
+    }
+
+    @Test
     void healthNamesTheHolderAfterAMinute() {
         assertThat(new MessageStore.LongSnapshot("the session with the PID 7", Duration.ofSeconds(59)).problem())
             .isNull();

@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import org.springframework.context.annotation.Import;
 
@@ -102,16 +101,17 @@ class SlowDatabaseClusterTest {
             .isLessThanOrEqualTo(members * (5 + (int) Duration.between(begin, Instant.now()).toSeconds() / 10));
     }
 
+    /** In the second case, a login takes longer than the time limit. */
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(longs = { 600, 2000 })
-    void aMemberStartsOnASlowDatabase(long millis) {
+    @CsvSource({ "2000,9s", "500,1400ms" })
+    void aMemberStartsOnASlowDatabase(long millis, String timeLimit) {
         this.cluster.startAll(1, Application.class);
         this.cluster.close();
         this.endpoint.delayResponses(Duration.ofMillis(millis));
 
         List<ProcessHubTemplate> hubs = this.cluster.startAll(1, Application.class,
-                "processhub.durability.initialize-schema=never");
+                "processhub.durability.initialize-schema=never", "processhub.durability.time-limit=" + timeLimit);
 
         call(hubs, 3);
         assertThat(activations).doesNotHaveDuplicates();

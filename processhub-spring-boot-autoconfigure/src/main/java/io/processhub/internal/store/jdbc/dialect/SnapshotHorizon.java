@@ -37,18 +37,23 @@ final class SnapshotHorizon {
 
     private static final int MAX_SAMPLES = 10_000;
 
+    /**
+     * Every snapshot that begins during a write is as old as that write, so ties matter.
+     */
     private static final String OLDEST = """
             select concat(pg_postmaster_start_time(), ' ', pg_relation_filenode(to_regclass(?))),
                 txid_snapshot_xmax(txid_current_snapshot()), coalesce(oldest.age, 0), oldest.holder
             from (select) one left join (
                 select greatest(age(backend_xmin), age(backend_xid)) as age, concat('the session with the PID ', pid,
-                    ', of the user ', usename, ' (' || nullif(application_name, '') || ')') as holder
+                    ', of the user ', usename, ' (' || nullif(application_name, '') || ')') as holder,
+                        age(backend_xid) >= coalesce(age(backend_xmin), 0) and backend_xid is not null as writes, xact_start
                 from pg_stat_activity
                 where usesysid is not null and pid <> pg_backend_pid()
                     and (datname is null or datname = current_database() or backend_xid is not null)
-                union all select age(xmin), concat('the replication slot ', slot_name) from pg_replication_slots
-                union all select age(transaction), concat('the prepared transaction ', gid) from pg_prepared_xacts
-                order by 1 desc nulls last limit 1) oldest on true""";
+                union all select age(xmin), concat('the replication slot ', slot_name), false, null from pg_replication_slots
+                union all select age(transaction), concat('the prepared transaction ', gid), true, prepared
+                    from pg_prepared_xacts
+                order by 1 desc nulls last, 3 desc, 4 limit 1) oldest on true""";
 
     private static final String WRITERS = """
             select case when pid is null then '' else virtualtransaction end from pg_locks

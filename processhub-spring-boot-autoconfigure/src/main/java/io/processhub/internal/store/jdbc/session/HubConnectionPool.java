@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 import org.springframework.jdbc.datasource.AbstractDataSource;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcUtils;
 
 /**
@@ -47,6 +48,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private static final Threads THREADS = Threads.virtual("processhub-connection");
 
+    /** How many borrowers may pass one that no call waits for. */
+    private static final int MAX_OVERTAKERS = 4;
+
     private final DataSource driver;
 
     private final PrimaryServer primary;
@@ -57,7 +61,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private final Deque<Pooled> idle = new ArrayDeque<>();
 
-    private final Deque<CompletableFuture<Pooled>> waiting = new ArrayDeque<>();
+    private final List<Request> waiting = new ArrayList<>();
 
     /** Held by the one login that continues after its timeout. */
     private final Semaphore lateLogin = new Semaphore(1);
@@ -87,6 +91,15 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     public record Settings(int size, Duration timeout, Duration maxLifetime) {
     }
 
+    /** A borrower that waits. Guarded by the pool. */
+    private static final class Request {
+
+        private final CompletableFuture<Pooled> result = new CompletableFuture<>();
+
+        private int mayBePassed;
+
+    }
+
     private record Pooled(PrimaryServer.Tracked tracked, Object target) {
 
         Connection connection() {
@@ -112,23 +125,50 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
     /** Borrow a connection, waiting until one is free or the thread is interrupted. */
     @Override
     public Connection getConnection() throws SQLException {
-        CompletableFuture<Pooled> request = new CompletableFuture<>();
+        return borrow(false);
+    }
+
+    /**
+     * Open the first connection. Unlike a statement, this waits for a login that outlasts
+     * the timeout. A failure is left to the first statement.
+     */
+    public void awaitFirstConnection() {
+        try {
+            getConnection().close();
+        }
+        catch (SQLException ex) {
+            log.debug("Failed to open the first connection.", ex);
+        }
+    }
+
+    /** Return a view of this pool whose borrowers let a few others go first. */
+    DataSource forBackground() {
+        return new DelegatingDataSource(this) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return borrow(true);
+            }
+        };
+    }
+
+    private Connection borrow(boolean background) throws SQLException {
+        Request request = new Request();
         try {
             Object current = this.target.call();
             update(() -> {
                 this.currentTarget = current;
-                this.waiting.add(request);
+                enqueue(request, background);
             });
             if (!this.closed) {
                 this.primary.watch(this.driver);
             }
             return (Connection) Proxy.newProxyInstance(HubConnectionPool.class.getClassLoader(),
-                    new Class<?>[] { Connection.class }, new Borrowed(request.get()));
+                    new Class<?>[] { Connection.class }, new Borrowed(request.result.get()));
         }
         catch (InterruptedException ex) {
             update(() -> {
-                if (!this.waiting.removeIf((other) -> other == request) && !request.isCompletedExceptionally()) {
-                    this.idle.push(request.join());
+                if (!this.waiting.remove(request) && !request.result.isCompletedExceptionally()) {
+                    this.idle.push(request.result.join());
                 }
             });
             Thread.currentThread().interrupt();
@@ -138,6 +178,15 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             Throwable cause = (ex instanceof ExecutionException) ? ex.getCause() : ex;
             throw (cause instanceof SQLException failure) ? failure : new SQLException(cause);
         }
+    }
+
+    private void enqueue(Request request, boolean background) {
+        request.mayBePassed = background ? MAX_OVERTAKERS : 0;
+        int place = this.waiting.size();
+        while (!background && place > 0 && this.waiting.get(place - 1).mayBePassed > 0) {
+            this.waiting.get(--place).mayBePassed--;
+        }
+        this.waiting.add(place, request);
     }
 
     /** Apply a change, and then serve the borrowers. */
@@ -172,7 +221,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             return unwanted.add(this.idle.remove());
         }
         if (next != null && !next.tracked().needsCheck()) {
-            return this.waiting.remove().complete(this.idle.remove());
+            return this.waiting.removeFirst().result.complete(this.idle.remove());
         }
         if (this.preparing >= this.waiting.size() || next == null && this.total >= this.settings.size()) {
             return false;
@@ -273,7 +322,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
                 this.idle.push(pooled);
             }
             else {
-                this.waiting.remove().complete(pooled);
+                this.waiting.removeFirst().result.complete(pooled);
             }
         });
     }
@@ -284,7 +333,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
             this.total--;
             this.nextRefill = Time.after(this.settings.timeout());
             if (--this.preparing < this.waiting.size() && cause != null) {
-                this.waiting.remove().completeExceptionally(cause);
+                this.waiting.removeFirst().result.completeExceptionally(cause);
             }
         });
     }

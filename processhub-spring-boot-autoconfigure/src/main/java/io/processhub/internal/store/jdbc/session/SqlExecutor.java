@@ -73,6 +73,9 @@ public final class SqlExecutor {
 
     private final DataSource database;
 
+    /** The database, or the view of it from which this executor borrows. */
+    private final DataSource source;
+
     private final Duration limit;
 
     private final Duration workLimit;
@@ -118,6 +121,20 @@ public final class SqlExecutor {
      * @param workLimit the timeout for each response
      */
     public SqlExecutor(DataSource database, Duration limit, Duration workLimit) {
+        this(database, database, limit, workLimit);
+    }
+
+    /**
+     * Create an executor for work that no call waits for. While the hub's connections are
+     * scarce, it lets the calls go first.
+     */
+    public static SqlExecutor forBackground(DataSource database, Duration limit) {
+        return new SqlExecutor(database, (database instanceof HubConnectionPool pool) ? pool.forBackground() : database,
+                limit, limit);
+    }
+
+    private SqlExecutor(DataSource database, DataSource source, Duration limit, Duration workLimit) {
+        this.source = source;
         this.database = database;
         this.limit = limit;
         this.workLimit = workLimit;
@@ -255,7 +272,7 @@ public final class SqlExecutor {
     private Connection connect() throws SQLException {
         try {
             // Leave time for the work, or for reporting the cause.
-            return ServerSessions.connect(this.database, this.limit.dividedBy(2), CONNECT_PAUSE,
+            return ServerSessions.connect(this.source, this.limit.dividedBy(2), CONNECT_PAUSE,
                     (ex) -> SqlFailure.SUSPENDED.matches(ex) && !Thread.currentThread().isInterrupted(),
                     (connection) -> connection);
         }
@@ -409,7 +426,7 @@ public final class SqlExecutor {
             }
         }
 
-        /** The hub's pool serves its borrowers in order, so any response is progress. */
+        /** The hub's pool serves each borrower in time, so any response is progress. */
         synchronized Duration timeout() {
             long responses = SqlExecutor.this.responses.get();
             if (responses != this.seenResponses) {
