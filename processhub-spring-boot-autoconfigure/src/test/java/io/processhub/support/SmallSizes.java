@@ -32,6 +32,13 @@ public final class SmallSizes implements AutoCloseable {
         return inJvm(chosenBy(seed));
     }
 
+    /**
+     * Let a seed choose the sizes of all members in this JVM, except those of one class.
+     */
+    public static SmallSizes inJvmExcept(long seed, String owner) {
+        return inJvm((size) -> size.name().startsWith(owner + ".") ? size.normal() : chosenBy(seed).applyAsInt(size));
+    }
+
     /** Set the sizes with these names for all members in this JVM. */
     public static SmallSizes inJvm(Map<String, Integer> values) {
         return inJvm((size) -> values.getOrDefault(size.name(), size.normal()));

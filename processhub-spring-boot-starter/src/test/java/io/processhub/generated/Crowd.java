@@ -11,6 +11,7 @@ import io.processhub.Hook;
 import io.processhub.HubMessage;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubEvent;
+import io.processhub.ProcessHubTemplate;
 import io.processhub.generated.Journal.Entry;
 import io.processhub.generated.Journal.Kind;
 import io.processhub.generated.Plan.Sizes;
@@ -76,18 +77,16 @@ enum Crowd {
     MANY_SENDERS(120, (client, works) -> {
         int receivers = client.plan().latency().isZero() ? 1 : works.size() / 2;
         Instant due = soon();
-        client.request(Client.run((hub) -> works.stream()
-            .map((work) -> message("shared-" + works.indexOf(work) % receivers, work).at(due))
-            .map((message) -> CompletableFuture.runAsync(() -> hub.send(message), Thread::startVirtualThread))
-            .toList()
-            .forEach(CompletableFuture::join)));
+        client.request(Client.run((hub) -> sendAtOnce(hub,
+                works.stream().map((work) -> message("shared-" + works.indexOf(work) % receivers, work).at(due)))));
         return () -> client.awaitCommitsSteadily(works, due);
     }),
 
     MANY_RECEIVERS(200, (client, works) -> {
         Instant due = soon();
-        client.request(Client
-            .run((hub) -> works.forEach((work) -> hub.send(message("r" + works.indexOf(work), work).at(due)))));
+        // One by one, the last would already be due on a busy machine, and need no poll.
+        client.request(Client.run((hub) -> sendAtOnce(hub,
+                works.stream().map((work) -> message("r" + works.indexOf(work), work).at(due)))));
         return () -> client.awaitCommitsSteadily(works, due);
     });
 
@@ -114,6 +113,13 @@ enum Crowd {
         boolean few = client.plan().has(Sizes.SMALL_SIZES) && !client.plan().latency().isZero();
         return this.script.prepare(client,
                 Stream.generate(client::work).limit(few ? COUNT_WITH_SMALL_SIZES : this.count).toList());
+    }
+
+    /** Send each message from a thread of its own. */
+    private static void sendAtOnce(ProcessHubTemplate hub, Stream<HubMessage> messages) {
+        messages.map((message) -> CompletableFuture.runAsync(() -> hub.send(message), Thread::startVirtualThread))
+            .toList()
+            .forEach(CompletableFuture::join);
     }
 
     private static Instant soon() {

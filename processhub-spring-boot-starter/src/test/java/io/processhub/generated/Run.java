@@ -102,7 +102,9 @@ final class Run implements AutoCloseable {
         this.audit = new Audit(plan, this.database, this.journal);
         List<Event> events = plan.all(Event.class);
         this.removed = (int) events.stream().filter(Event::removesMember).count();
-        this.sizes = plan.has(Sizes.SMALL_SIZES) ? SmallSizes.inJvm(plan.seed()) : null;
+        // One message per slow round trip would be less than an idle member sends.
+        this.sizes = !plan.has(Sizes.SMALL_SIZES) ? null : plan.delay(Delay.Of.NETWORK).isPositive()
+                ? SmallSizes.inJvmExcept(plan.seed(), "DeliveryQueue") : SmallSizes.inJvm(plan.seed());
         this.members = events.stream().anyMatch(Event::needsJvms)
                 ? new Members.Jvms(new JvmCluster(directory, Application.class, 5,
                         List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"), properties(file)))

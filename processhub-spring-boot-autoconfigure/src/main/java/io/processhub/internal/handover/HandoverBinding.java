@@ -157,8 +157,8 @@ public final class HandoverBinding extends AlarmBinding {
             CheckpointWriter writer = state().writer();
             done = (changed != null) ? writer.putAndAwait(changed, left)
                     : writer.awaitWritten(left) && writer.awaitVerified(left);
-            return new Result(bytes.length,
-                    done ? null : "the state was not written within " + limit().toMillis() + " ms");
+            return new Result(bytes.length, done ? null : "the state was not written within " + limit().toMillis()
+                    + " ms (processhub.migration.hot-swap.handover-data-wait)");
         }
         catch (ChildStateException ex) {
             return new Result(0, String.valueOf(ex.getMessage()));

@@ -193,7 +193,8 @@ class HandoverClusterTest {
         await().until(() -> first.events(HandoverDelivered.class).size() > 1);
         assertThat(first.events(HandoverDelivered.class)).allSatisfy((event) -> {
             assertThat(event.outcome()).isEqualTo(HandoverOutcome.REFUSED);
-            assertThat(event.reason()).isEqualTo("the state was not written within 300 ms");
+            assertThat(event.reason()).isEqualTo(
+                    "the state was not written within 300 ms (processhub.migration.hot-swap.handover-data-wait)");
         });
         assertThat(counts(first)).isEqualTo(zeroTo(CHILDREN));
         assertThat(this.behavior.built.get()).isEqualTo(CHILDREN);
