@@ -70,6 +70,8 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
 
     private boolean closed;
 
+    private int startedCalls;
+
     /**
      * Whether this mailbox is registered with the {@link ExecutionMonitor}, which
      * periodically drops its expired calls.
@@ -306,6 +308,7 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
             throw ex;
         }
         this.running = LazyCollections.with(this.running, thread, identity);
+        this.startedCalls++;
         this.runningById = (id != null) ? LazyCollections.with(this.runningById, id, identity) : this.runningById;
 
         return true;
@@ -356,6 +359,11 @@ public final class ChildMailbox implements ExecutionMonitor.Backlog {
     /** Return whether work is waiting or executing, or continues outside the mailbox. */
     public synchronized boolean isBusy() {
         return !this.running.isEmpty() || hasOpenCalls();
+    }
+
+    /** Return a number that changes whenever a call starts. */
+    public synchronized int startedCalls() {
+        return this.startedCalls;
     }
 
     public synchronized boolean isExecuting() {

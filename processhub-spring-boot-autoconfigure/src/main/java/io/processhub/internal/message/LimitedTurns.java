@@ -38,8 +38,9 @@ final class LimitedTurns {
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     /**
-     * How long a turn first keeps its permits while its receiver is busy. The message
-     * then keeps only its place in the mailbox, and takes new permits when it gets there.
+     * How long a turn first keeps its permits while its receiver starts no call. The
+     * message then keeps only its place in the mailbox, and takes new permits when it
+     * gets there.
      */
     private static final Duration FIRST_GRACE = Duration.ofMillis(500);
 
@@ -265,12 +266,15 @@ final class LimitedTurns {
         }
 
         @Override
-        public void awaitReceiver(CompletableFuture<?> outcome) {
+        public void awaitReceiver(ChildMailbox mailbox, CompletableFuture<?> outcome) {
             Duration grace = Objects.requireNonNullElse(LimitedTurns.this.graces.remove(this.receiver), FIRST_GRACE);
-            if (!outcome.thenApply((_) -> true)
-                .completeOnTimeout(false, grace.toNanos(), TimeUnit.NANOSECONDS)
-                .join()) {
-                suspend();
+            while (!outcome.isDone()) {
+                int started = mailbox.startedCalls();
+                outcome.thenApply((_) -> true).completeOnTimeout(false, grace.toNanos(), TimeUnit.NANOSECONDS).join();
+                if (!outcome.isDone() && mailbox.startedCalls() == started) {
+                    suspend();
+                    return;
+                }
             }
         }
 

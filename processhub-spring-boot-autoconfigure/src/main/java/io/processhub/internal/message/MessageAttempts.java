@@ -268,7 +268,7 @@ final class MessageAttempts {
 
         Attempted await() {
             CompletableFuture<Outcome> outcome = this.attempt.outcome();
-            this.turn.awaitReceiver(outcome);
+            this.turn.awaitReceiver(this.mailbox, outcome);
             Outcome result = outcome.join();
             QueuedMessage next = this.substitute;
             return (next != null) ? next.await()

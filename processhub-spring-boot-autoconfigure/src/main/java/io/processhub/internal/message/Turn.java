@@ -3,6 +3,7 @@ package io.processhub.internal.message;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
+import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.store.StoredMessage;
 
 /** The time in which one receiver executes its messages. */
@@ -16,7 +17,7 @@ interface Turn {
      * Wait while a message is behind other work in its receiver's mailbox.
      * @param outcome completes when the attempt has ended
      */
-    default void awaitReceiver(CompletableFuture<?> outcome) {
+    default void awaitReceiver(ChildMailbox mailbox, CompletableFuture<?> outcome) {
     }
 
     /**
