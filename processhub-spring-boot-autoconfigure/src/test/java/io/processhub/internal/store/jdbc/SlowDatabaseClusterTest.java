@@ -101,7 +101,7 @@ class SlowDatabaseClusterTest {
             .isLessThanOrEqualTo(members * (5 + (int) Duration.between(begin, Instant.now()).toSeconds() / 10));
     }
 
-    /** In the second case, a login takes longer than the time limit. */
+    /** In the second case, a login takes longer than its timeout. */
     @Tag("long")
     @ParameterizedTest
     @CsvSource({ "2000,9s", "500,1400ms" })
