@@ -44,7 +44,7 @@ groups:
           summary: "{{ $labels.instance }} cannot reach the arbiter database of hub {{ $labels.hub }}."
           description: >-
             Bring the database back, and do not restart members. Children stop when a member is lost or the outage timeout
-            elapses. See docs/production/deployment.md#database-outages-and-copies
+            elapses. See docs/production/database-failures.md#database-outages-and-copies
       - alert: ProcessHubChildrenDown
         expr: >
           max by (job, hub) (processhub_registry_pending) > 0

@@ -4,10 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 import com.example.feeds.FeedsApplication;
+import com.example.prices.PricesApplication;
 import com.hazelcast.core.HazelcastInstance;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.Scope;
@@ -17,6 +20,7 @@ import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TwoHubsApplication;
+import io.processhub.support.WebMember;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +37,8 @@ import static org.awaitility.Awaitility.await;
 class DocumentedApplicationsClusterTest {
 
     private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
+
+    private static final Pattern CURL = Pattern.compile("curl (-X POST )?localhost:(\\d+)(\\S+)");
 
     @AutoClose
     private final TestApplications applications = new TestApplications();
@@ -65,6 +71,39 @@ class DocumentedApplicationsClusterTest {
         await().until(() -> hub.members().size() == 2 && hub.children().size() == 4);
         other.getBean("processHubHazelcastInstance", HazelcastInstance.class).getLifecycleService().terminate();
         await().until(() -> hub.children(Scope.LOCAL).size() == 4);
+    }
+
+    @Test
+    void readmeApplicationRestartsItsChildAndSurvivesAKill(@TempDir Path directory) throws IOException {
+        String settings = settings(directory, "../README.md", "application.yml");
+        WebMember first = startPrices(settings);
+        WebMember second = startPrices(settings);
+        await().until(() -> first.hub().members().size() == 2 && second.hub().members().size() == 2);
+        assertThat(first.context().getBean(HubSettings.class).distribution()).isInstanceOf(BoundedLoad.class);
+
+        List<MatchResult> commands = CURL.matcher(Snippet.read(Snippet.ROOT.resolve("README.md"))).results().toList();
+        assertThat(commands).isNotEmpty();
+        for (MatchResult command : commands) {
+            WebMember member = command.group(2).equals("8081") ? first : second;
+            String path = command.group(3);
+            WebMember.Response response = (command.group(1) != null) ? member.post(path, "") : member.get(path);
+            assertThat(response.status()).as(command.group()).isEqualTo(200);
+            await().until(() -> second.hub().find("EURUSD").isPresent());
+        }
+        await().until(() -> first.get("/feeds/EURUSD").text().startsWith("Incarnation 2 "));
+
+        boolean onFirst = first.get("/feeds/EURUSD").text().endsWith(first.id());
+        ConfigurableApplicationContext holder = onFirst ? first.context() : second.context();
+        WebMember survivor = onFirst ? second : first;
+        holder.getBean("processHubHazelcastInstance", HazelcastInstance.class).getLifecycleService().terminate();
+        await().until(() -> survivor.get("/feeds/EURUSD").text().endsWith(survivor.id()));
+        assertThat(survivor.get("/actuator/health/processHub").body().path("status").asString()).isEqualTo("UP");
+    }
+
+    private WebMember startPrices(String settings) {
+        ConfigurableApplicationContext context = this.applications.start(PricesApplication.class, settings,
+                "spring.main.web-application-type=servlet", "server.address=127.0.0.1", "server.port=0");
+        return new WebMember(context, "http://127.0.0.1:" + context.getEnvironment().getProperty("local.server.port"));
     }
 
     /**

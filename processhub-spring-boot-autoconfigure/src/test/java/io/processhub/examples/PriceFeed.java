@@ -6,7 +6,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
 import io.processhub.HubProcess;
 
-/** The example child from the README. */
+/** The example child of docs/guides/children.md. */
 @HubProcess("price-feed")
 class PriceFeed implements ChildProcess<PriceFeed.Args> {
 

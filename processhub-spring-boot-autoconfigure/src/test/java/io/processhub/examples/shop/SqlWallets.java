@@ -7,7 +7,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The README's counterpart of {@link Wallet} in plain SQL, for PostgreSQL. */
+/** The tutorial's counterpart of {@link Wallet} in plain SQL, for PostgreSQL. */
 class SqlWallets {
 
     private static final String SELECT_DUE = """

@@ -24,12 +24,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Verifies that gossip reaches all members in O(log n) rounds, and measures the costs
- * listed in {@code docs/reference/gossip.md}.
+ * listed in {@code docs/contributing/benchmarks.md}.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GossipConvergenceTest {
 
-    private static final Path DOCUMENT = Path.of("../docs/reference/gossip.md");
+    private static final Path DOCUMENT = Path.of("../docs/contributing/benchmarks.md");
 
     private static final int[] SIZES = Arrays.copyOf(new int[] { 10, 100, 1000 }, LongRun.size(2, 3));
 

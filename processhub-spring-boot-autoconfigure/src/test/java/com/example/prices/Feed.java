@@ -1,0 +1,9 @@
+package com.example.prices;
+
+interface Feed {
+
+    String status();
+
+    void disconnect();
+
+}
