@@ -9,7 +9,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
@@ -33,6 +35,8 @@ final class AlarmBacklog {
     private final int limit;
 
     private Map<DueAlarm, Attempts> attempts = new HashMap<>();
+
+    private volatile Set<ChildKey> attempted = Set.of();
 
     private AlarmStatus status = AlarmStatus.NONE;
 
@@ -101,9 +105,18 @@ final class AlarmBacklog {
         selected.forEach((alarm) -> stillDue.compute(alarm,
                 (_, earlier) -> new Attempts((earlier != null) ? earlier.count() + 1 : 1, elapsed)));
         this.attempts = stillDue;
+        this.attempted = stillDue.keySet().stream().map(DueAlarm::key).collect(Collectors.toSet());
         this.status = new AlarmStatus(
                 fresh.isEmpty() ? Duration.ZERO : Duration.between(Collections.min(fresh).time(), now), failing, null);
         return selected.stream().map(DueAlarm::key).toList();
+    }
+
+    /**
+     * Return whether a selected entity still had its alarm at the latest poll. Any thread
+     * may call this method.
+     */
+    boolean isStillDue(ChildKey entity) {
+        return this.attempted.contains(entity);
     }
 
     boolean hasAttempted(DueAlarm alarm) {

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
@@ -109,9 +111,12 @@ public final class Entities {
         return this.pollers.stream().map((poller) -> poller.status).reduce(AlarmStatus.NONE, AlarmStatus::plus);
     }
 
-    private void activate(ChildKey key) {
+    /** The entity may be deleted while its activation is queued. */
+    private void activate(ChildKey key, AlarmBacklog backlog) {
         this.activating.add(key);
-        this.background.submit(ACTIVATION, EntityKeys.type(key), () -> this.requests.apply(key).thenApply((_) -> true))
+        Supplier<CompletionStage<Boolean>> activation = () -> backlog.isStillDue(key)
+                ? this.requests.apply(key).thenApply((_) -> true) : CompletableFuture.completedFuture(false);
+        this.background.submit(ACTIVATION, EntityKeys.type(key), activation)
             .whenComplete((_, _) -> this.activating.remove(key));
     }
 
@@ -165,7 +170,7 @@ public final class Entities {
             this.lastPoll = now;
             readByType(this.index, now)
                 .forEach((backlog, due) -> backlog.select(due.iterator(), Entities.this::isActive, now, this.elapsed)
-                    .forEach(Entities.this::activate));
+                    .forEach((key) -> activate(key, backlog)));
             this.status = backlogStatus();
         }
 

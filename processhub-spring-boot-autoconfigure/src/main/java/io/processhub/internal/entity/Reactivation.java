@@ -65,6 +65,11 @@ public final class Reactivation {
         }
     }
 
+    /** Withdraw the queued request for an entity that has been deleted. */
+    public void cancel(ChildKey entity) {
+        this.pending.replace(entity, () -> false);
+    }
+
     private CompletableFuture<Boolean> activate(ChildKey entity) {
         if (this.pending.computeIfPresent(entity, (_, wanted) -> wanted.getAsBoolean() ? wanted : null) == null) {
             return CompletableFuture.completedFuture(false);

@@ -1,5 +1,6 @@
 package io.processhub.internal.message;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import io.processhub.ChildKey;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.size.Size;
+import io.processhub.internal.time.Time;
 
 /**
  * Gives the receivers that may have due messages their turns as background work, one turn
@@ -32,6 +34,12 @@ final class ReceiverQueue {
      * Has its own limits, because an unreachable member must not delay local receivers.
      */
     private static final WorkKind REMOTE = WorkKind.of("notify", 16, 256).withNewestFirst();
+
+    /**
+     * An older notification is left to polling. It could activate an entity whose range
+     * no longer remembers that it was deleted.
+     */
+    private static final Duration MAX_NOTIFICATION_AGE = Duration.ofMinutes(1);
 
     private static final Size MAX_FRESH_PER_TYPE = Size.of("ReceiverQueue.MAX_FRESH_PER_TYPE", 2000);
 
@@ -100,13 +108,15 @@ final class ReceiverQueue {
     }
 
     private void add(Lane lane, ChildKey receiver) {
+        long queuedAt = Time.nanos();
         tasks(lane).computeIfAbsent(receiver,
-                (_) -> this.background.execute(lane.kind(), lane.type(), (task) -> run(lane, receiver, task)));
+                (_) -> this.background.execute(lane.kind(), lane.type(), (task) -> run(lane, receiver, task, queuedAt)));
     }
 
-    private void run(Lane lane, ChildKey receiver, BackgroundWork.Task task) {
+    private void run(Lane lane, ChildKey receiver, BackgroundWork.Task task, long queuedAt) {
         if (begin(lane.type(), receiver, task)) {
-            boolean more = this.turn.test(receiver, task);
+            boolean outdated = lane.kind().equals(REMOTE) && Time.since(queuedAt).compareTo(MAX_NOTIFICATION_AGE) > 0;
+            boolean more = !outdated && this.turn.test(receiver, task);
             if (end(receiver)) {
                 addFresh(receiver);
             }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RangeDeletions implements Deletions {
 
-    /** Longer than a request for an activation can be queued or in flight. */
+    /** Longer than a request for an activation can be in flight. */
     private static final Duration RETENTION = Duration.ofMinutes(2);
 
     private final Map<ChildKey, Instant> deleted = new ConcurrentHashMap<>();

@@ -329,6 +329,7 @@ final class RangeInstance {
     }
 
     private CompletableFuture<Boolean> unlist(ChildKey entity) {
+        this.environment.reactivation().cancel(entity);
         remember(entity, false);
         CompletableFuture<Boolean> omitted = Objects.requireNonNull(this.remembered).omitted(entity);
         return this.ended ? CompletableFuture.completedFuture(false) : omitted;

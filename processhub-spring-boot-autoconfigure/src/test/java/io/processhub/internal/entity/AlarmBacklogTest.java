@@ -66,4 +66,15 @@ class AlarmBacklogTest {
         assertThat(poll(300)).contains(ChildKey.of("new")).hasSize(3);
     }
 
+    @Test
+    void queuedActivationIsObsoleteOnceItsAlarmIsDeleted() {
+        this.due.addAll(List.of(alarm("deleted", 0), alarm("waiting", 0)));
+        this.active.addAll(poll(0));
+        assertThat(this.active).hasSize(2).allMatch(this.backlog::isStillDue);
+
+        this.due.removeFirst();
+        assertThat(poll(600)).isEmpty();
+        assertThat(this.active.stream().filter(this.backlog::isStillDue)).containsExactly(ChildKey.of("waiting"));
+    }
+
 }

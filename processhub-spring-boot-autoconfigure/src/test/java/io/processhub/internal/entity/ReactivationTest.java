@@ -39,4 +39,27 @@ class ReactivationTest {
         assertThat(called).doesNotContain(obsolete);
     }
 
+    @Test
+    void aDeletionWithdrawsOnlyEarlierRequests() {
+        CompletableFuture<@Nullable Object> response = new CompletableFuture<>();
+        Set<ChildKey> called = ConcurrentHashMap.newKeySet();
+        Reactivation reactivation = new Reactivation(new BackgroundWork(() -> false), (key, _, _, _) -> {
+            called.add(key);
+            return response;
+        });
+        IntStream.range(0, 1000).forEach((i) -> reactivation.request(EntityKeys.of("wallet", "w" + i)));
+        ChildKey deleted = EntityKeys.of("wallet", "bob");
+        ChildKey recreated = EntityKeys.of("wallet", "ann");
+
+        reactivation.request(deleted);
+        reactivation.request(recreated);
+        reactivation.cancel(deleted);
+        reactivation.cancel(recreated);
+        reactivation.request(recreated);
+        response.complete(null);
+
+        await().until(() -> called.contains(recreated));
+        assertThat(called).doesNotContain(deleted);
+    }
+
 }

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,6 +76,16 @@ class ReceiverQueueTest {
         this.completions.release(100);
         await().during(Duration.ofMillis(100))
             .untilAsserted(() -> assertThat(this.turns).containsExactly("a", "b", "a"));
+    }
+
+    @Test
+    void outdatedNotificationsAreLeftToPolling() {
+        keys("a-remote", 100).forEach(this.queue::addFresh);
+        Time.advance(Duration.ofSeconds(61));
+        this.completions.release(100);
+        AtomicInteger dequeued = new AtomicInteger();
+        await().until(() -> dequeued.addAndGet(this.queue.takeTurnCount()) == 100);
+        assertThat(this.turns).hasSizeLessThan(50);
     }
 
 }
