@@ -231,8 +231,8 @@ final class PeriodicWork {
 
     private RangeConversion conversion() {
         HubView view = this.member.view();
-        return new RangeConversion(this.entityRequests.ranges().rules(), this.host,
-                () -> view.quorum().held() && view.knowsAllNodes(),
+        return new RangeConversion(this.entityRequests.ranges().rules(), this.host.types()::worksUncalled,
+                this.host.checkpoints().store().memory(), () -> view.quorum().held() && view.knowsAllNodes(),
                 (keys) -> this.member.requests().stopUnchecked(keys, Ending.BY_HUB),
                 this.entityRequests.reactivation()::request);
     }

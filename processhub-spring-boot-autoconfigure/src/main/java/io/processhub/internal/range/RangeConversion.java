@@ -2,6 +2,7 @@ package io.processhub.internal.range;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,15 +10,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.internal.child.ChildHost;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
+import io.processhub.internal.store.StateStore;
 import org.slf4j.Logger;
 
 /**
@@ -33,7 +35,9 @@ public final class RangeConversion {
 
     private final RangeRules rules;
 
-    private final ChildHost host;
+    private final Predicate<String> worksUncalled;
+
+    private final StateStore store;
 
     private final BooleanSupplier informed;
 
@@ -46,6 +50,9 @@ public final class RangeConversion {
     /** The children whose stop has been requested and has not ended. */
     private final Set<ChildKey> stopping = ConcurrentHashMap.newKeySet();
 
+    /** The ranges that have outlasted their stop, and may still write their lists. */
+    private final Map<ChildKey, ChildRecord> unreleased = new ConcurrentHashMap<>();
+
     private boolean usedRanges;
 
     /**
@@ -53,10 +60,11 @@ public final class RangeConversion {
      * @param informed whether this member has a quorum and knows the settings of all
      * others
      */
-    public RangeConversion(RangeRules rules, ChildHost host, BooleanSupplier informed,
-            Function<List<ChildKey>, CompletableFuture<?>> stops, Consumer<ChildKey> wake) {
+    public RangeConversion(RangeRules rules, Predicate<String> worksUncalled, StateStore store,
+            BooleanSupplier informed, Function<List<ChildKey>, CompletableFuture<?>> stops, Consumer<ChildKey> wake) {
         this.rules = rules;
-        this.host = host;
+        this.worksUncalled = worksUncalled;
+        this.store = store;
         this.informed = informed;
         this.stops = stops;
         this.wake = wake;
@@ -67,6 +75,10 @@ public final class RangeConversion {
         boolean usesRanges = this.rules.usesRanges().getAsBoolean();
         if (!this.batch.isDone() || !this.informed.getAsBoolean()) {
             return !this.batch.isDone() || usesRanges != this.usedRanges;
+        }
+        for (ChildRecord range : List.copyOf(this.unreleased.values())) {
+            this.unreleased.remove(range.key());
+            reactivate(range);
         }
         // Read first, because a stop that fails during the search has to be repeated.
         boolean pending = !this.stopping.isEmpty();
@@ -92,14 +104,18 @@ public final class RangeConversion {
 
     private void reactivate(ChildRecord stopped) {
         if (!EntityRanges.isRange(stopped.key())) {
-            if (this.host.types().worksUncalled(stopped.spec().type())) {
+            if (this.worksUncalled.test(stopped.spec().type())) {
                 this.wake.accept(stopped.key());
             }
         }
-        else if (this.host.types().worksUncalled(EntityRanges.entityType(stopped.spec()))
+        else if (this.worksUncalled.test(EntityRanges.entityType(stopped.spec()))
                 && !this.rules.usesRanges().getAsBoolean()) {
+            if (!this.rules.isReleased(stopped.key())) {
+                this.unreleased.put(stopped.key(), stopped);
+                return;
+            }
             try {
-                RememberedEntities.drain(this.host.checkpoints().store().memory(), stopped.key(), this.wake);
+                RememberedEntities.drain(this.store, stopped.key(), this.wake);
             }
             catch (RuntimeException ex) {
                 log.warn("Failed to read the active entities of range {}; they continue at their next call: {}",

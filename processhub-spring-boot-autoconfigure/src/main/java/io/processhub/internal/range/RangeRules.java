@@ -44,8 +44,13 @@ public record RangeRules(MemberId self, RegistryView view, Supplier<List<Member>
 
     /** Return whether an entity may start under its own record. */
     public boolean mayRunAlone(ChildKey entity) {
-        ChildRecord range = this.view.get(EntityRanges.of(entity));
-        return range == null || !isHeld(range);
+        return isReleased(EntityRanges.of(entity));
+    }
+
+    /** Return whether no present member has a claim on a range. */
+    boolean isReleased(ChildKey range) {
+        ChildRecord row = this.view.get(range);
+        return row == null || !isHeld(row);
     }
 
     private boolean isHeld(ChildRecord row) {

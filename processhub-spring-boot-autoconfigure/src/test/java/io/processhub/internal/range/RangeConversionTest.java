@@ -7,9 +7,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
+import io.processhub.ChildSpec;
+import io.processhub.Claim;
+import io.processhub.Member;
 import io.processhub.MemberId;
+import io.processhub.Role;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.store.StateStore;
+import io.processhub.runtime.StoredState;
+import io.processhub.support.ReadOnlyStateStore;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +30,8 @@ class RangeConversionTest {
         RegistryView view = new RegistryView();
         Queue<ChildKey> stopped = new ConcurrentLinkedQueue<>();
         RangeConversion conversion = new RangeConversion(
-                new RangeRules(new MemberId("self"), view, List::of, () -> false), null, () -> true, (keys) -> {
+                new RangeRules(new MemberId("self"), view, List::of, () -> false), (_) -> false, null, () -> true,
+                (keys) -> {
                     stopped.addAll(keys);
                     return new CompletableFuture<>();
                 }, (_) -> {
@@ -33,6 +42,37 @@ class RangeConversionTest {
             await().until(() -> conversion.convert() && stopped.contains(range));
         }
         assertThat(stopped).containsExactlyElementsOf(ranges);
+    }
+
+    @Test
+    void theListOfARangeThatOutlastsItsStopIsReadAfterItsRelease() {
+        Member self = new Member(new MemberId("self"), "self", "self");
+        ChildKey range = EntityRanges.allOf("note").getFirst();
+        ChildSpec spec = EntityRanges.spec("note", range);
+        List<Claim> claims = List.of(new Claim(self.id(), 1, Role.ACTIVE, Claim.State.RUNNING, 1, null));
+        RegistryView view = new RegistryView();
+        view.apply(new ChildRecord(spec, 1, 1, claims, 1, 0));
+        Queue<ChildKey> read = new ConcurrentLinkedQueue<>();
+        StateStore store = new ReadOnlyStateStore() {
+
+            @Override
+            public @Nullable StoredState peek(ChildKey key) {
+                read.add(key);
+                return null;
+            }
+
+        };
+        RangeConversion conversion = new RangeConversion(
+                new RangeRules(self.id(), view, () -> List.of(self), () -> false), (_) -> true, store, () -> true,
+                (_) -> CompletableFuture.completedFuture(view.apply(new ChildRecord(spec, 1, 2, claims, 1, 5))),
+                (_) -> {
+                });
+
+        await().until(() -> !conversion.convert());
+        assertThat(read).isEmpty();
+
+        view.apply(new ChildRecord(spec, 1, 3, List.of(), 1, 5));
+        await().until(() -> !conversion.convert() && read.contains(range));
     }
 
 }
