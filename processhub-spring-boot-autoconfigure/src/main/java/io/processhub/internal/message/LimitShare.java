@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 import io.processhub.internal.protocol.Allowance;
+import io.processhub.internal.protocol.MembershipView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ final class LimitShare {
      */
     private static final long YIELD = Duration.ofMillis(15).toNanos();
 
-    /** A member that has just joined may be unknown here for a moment. */
+    /** A node that has just joined may be unknown here for a moment. */
     private static final long MIN_ABSENCE = Duration.ofSeconds(2).toNanos();
 
     private static final long MAX_LATENESS = Duration.ofSeconds(3).toNanos();
@@ -104,11 +105,13 @@ final class LimitShare {
 
     /**
      * Return the table with this member's usage, including the permits that it may take.
+     * @param allKnown whether every node has introduced its member. Otherwise an unknown
+     * member keeps its permits for as long as it would keep its claims.
      */
-    Proposal propose(Map<String, Usage> stored, int wanted, Set<String> members, long now) {
+    Proposal propose(Map<String, Usage> stored, int wanted, Set<String> members, boolean allKnown, long now) {
         Map<String, Usage> table = new TreeMap<>(stored);
         Usage published = Objects.requireNonNullElse(table.remove(this.self), Usage.NONE);
-        removeDeparted(table, members, now);
+        removeDeparted(table, members, allKnown ? MIN_ABSENCE : MembershipView.SILENCE.toNanos(), now);
         Usage own = usage(now);
         int free = (this.maxConcurrent > 0) ? this.maxConcurrent - own.running() - sum(table, Usage::running)
                 : MAX_RUNNING - own.running();
@@ -128,11 +131,11 @@ final class LimitShare {
         return table.values().stream().mapToInt(part).sum();
     }
 
-    private void removeDeparted(Map<String, Usage> table, Set<String> members, long now) {
+    private void removeDeparted(Map<String, Usage> table, Set<String> members, long absence, long now) {
         this.absentSince.keySet().removeIf((member) -> members.contains(member) || !table.containsKey(member));
         table.keySet()
             .removeIf((member) -> !members.contains(member)
-                    && now - this.absentSince.computeIfAbsent(member, (_) -> now) > Math.max(MIN_ABSENCE, this.window));
+                    && now - this.absentSince.computeIfAbsent(member, (_) -> now) > Math.max(absence, this.window));
     }
 
     /** Without this, the member that returns a permit would always take it again. */

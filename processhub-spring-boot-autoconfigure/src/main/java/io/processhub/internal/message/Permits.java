@@ -215,12 +215,14 @@ final class Permits {
         private long exchange() {
             SharedTexts texts = Permits.this.texts;
             String stored = texts.get(this.key);
+            boolean allKnown = Permits.this.members.allKnown().getAsBoolean();
             Set<String> present = Permits.this.members.present();
             LimitShare.Proposal proposal;
             synchronized (Permits.this) {
                 this.exchanges++;
                 this.waiting.removeIf((request) -> request.result().isDone());
-                proposal = this.share.propose(LimitShare.decode(stored), this.waiting.size(), present, Time.nanos());
+                proposal = this.share.propose(LimitShare.decode(stored), this.waiting.size(), present, allKnown,
+                        Time.nanos());
             }
             String next = LimitShare.encode(proposal.table());
             if ((!next.equals(Objects.toString(stored, "")) || proposal.permits() > 0)

@@ -118,7 +118,8 @@ class LimitShareTest {
                 String stored = Cluster.this.table;
                 Set<String> members = new HashSet<>(Cluster.this.nodes.keySet());
                 members.removeIf((name) -> !Cluster.this.nodes.get(name).alive);
-                LimitShare.Proposal proposal = this.share.propose(LimitShare.decode(stored), 1000, members, clock());
+                LimitShare.Proposal proposal = this.share.propose(LimitShare.decode(stored), 1000, members, true,
+                        clock());
                 after(Cluster.this.random.nextInt(3), () -> write(stored, proposal));
             }
 
@@ -209,6 +210,16 @@ class LimitShareTest {
         cluster.join("new");
 
         assertThat(cluster.run(10)).isZero();
+    }
+
+    @Test
+    void aMemberThatHasNotIntroducedItselfKeepsItsPermitsAsLongAsItsClaims() {
+        LimitShare share = new LimitShare("old", new Allowance(1, 0));
+        Map<String, LimitShare.Usage> table = Map.of("new", new LimitShare.Usage(1, 0, false));
+
+        assertThat(IntStream.of(0, 3000, 9000, 11_000)
+            .map((millis) -> share.propose(table, 1, Set.of("old"), false, millis * MILLI).permits()))
+            .containsExactly(0, 0, 0, 1);
     }
 
 }

@@ -25,7 +25,7 @@ class PermitsTest {
     private final CompletableFuture<ConcurrentMap<String, String>> tables = new CompletableFuture<>();
 
     private final Permits permits = new Permits(
-            new Members(new MemberId("a#1"), List::of, (_) -> null, null, () -> true, () -> false, null),
+            new Members(new MemberId("a#1"), List::of, () -> true, (_) -> null, null, () -> true, () -> false, null),
             SharedTexts.of(this.tables::join));
 
     @AfterEach
