@@ -155,6 +155,9 @@ final class Permits {
 
         private final LimitShare share;
 
+        /** Used only by the exchanging thread, without the lock. */
+        private final TableContention contention;
+
         private final Deque<Request> waiting = new ArrayDeque<>();
 
         private final Semaphore changes = new Semaphore(0);
@@ -167,6 +170,7 @@ final class Permits {
             this.key = key;
             this.limit = limit;
             this.share = new LimitShare(Permits.this.members.self().value(), allowance);
+            this.contention = new TableContention(Permits.this.texts, key, Permits.this.members);
         }
 
         void changed() {
@@ -213,6 +217,7 @@ final class Permits {
          * @return the nanoseconds until the next exchange, or -1 if none is needed
          */
         private long exchange() {
+            this.contention.giveWay();
             SharedTexts texts = Permits.this.texts;
             String stored = texts.get(this.key);
             boolean allKnown = Permits.this.members.allKnown().getAsBoolean();
@@ -225,10 +230,12 @@ final class Permits {
                         Time.nanos());
             }
             String next = LimitShare.encode(proposal.table());
-            if ((!next.equals(Objects.toString(stored, "")) || proposal.permits() > 0)
-                    && !texts.replace(this.key, stored, next)) {
+            boolean writes = !next.equals(Objects.toString(stored, "")) || proposal.permits() > 0;
+            if (writes && !texts.replace(this.key, stored, next)) {
+                this.contention.conflicted();
                 return 0;
             }
+            this.contention.succeeded(writes);
             synchronized (Permits.this) {
                 return grant(proposal);
             }

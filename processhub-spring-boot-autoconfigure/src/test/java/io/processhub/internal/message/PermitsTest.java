@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Stream;
 
+import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.Allowance;
 import io.processhub.internal.runtime.SharedTexts;
@@ -45,6 +47,34 @@ class PermitsTest {
         this.tables.complete(new ConcurrentHashMap<>());
 
         assertThat(this.permits.acquire("limit", "", ONE, Time.after(TestApplications.LONG))).isNotNull();
+    }
+
+    @Test
+    void aDistantMemberGetsAPermitWhileAnotherKeepsChangingTheTable() {
+        Allowance ample = new Allowance(1_000_000, 0);
+        ConcurrentMap<String, String> shared = new ConcurrentHashMap<>();
+        Permits near = new Permits(members("near"), SharedTexts.of(() -> shared));
+        Permits distant = new Permits(members("distant"), SharedTexts.of(() -> {
+            // The other member writes during each round trip, unless it gives way.
+            var _ = near.tryAcquire("limit", "", ample, Time.after(Duration.ofMillis(200)));
+            return shared;
+        }));
+        try {
+            assertThat(distant.tryAcquire("limit", "", ample, Time.after(TestApplications.LONG))).isNotNull();
+            assertThat(shared).containsOnlyKeys("limit/limit");
+            assertThat(near.tryAcquire("limit", "", ample, Time.after(TestApplications.LONG))).isNotNull();
+        }
+        finally {
+            distant.close();
+            near.close();
+        }
+    }
+
+    private static Members members(String self) {
+        List<Member> all = Stream.of("near", "distant")
+            .map((name) -> new Member(new MemberId(name), name, name))
+            .toList();
+        return new Members(new MemberId(self), () -> all, () -> true, (_) -> null, null, () -> true, () -> false, null);
     }
 
 }
