@@ -1,6 +1,7 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,6 +54,8 @@ final class FairQueue {
     private static final List<Integer> STRIDES = List.of(1, 3, 9);
 
     private static final Size MAX_READ_AHEAD = Size.of("FairQueue.MAX_READ_AHEAD", 64);
+
+    private static final Size GROUPS_PER_QUERY = Size.of("FairQueue.GROUPS_PER_QUERY", 32);
 
     /** How often pauses and postponed turns are checked. */
     private static final long RECHECK = Duration.ofMillis(250).toNanos();
@@ -222,12 +225,15 @@ final class FairQueue {
             return;
         }
         Lane id = lane.flow().lane();
-        Rotation rotation = switch (id.priority()) {
+        rotationOf(id).groups.computeIfAbsent(id.groupKey(), (_) -> new LinkedHashSet<>(2)).add(lane);
+    }
+
+    private Rotation rotationOf(Lane lane) {
+        return switch (lane.priority()) {
             case HIGH -> this.priorities.get(0);
             case NORMAL -> this.priorities.get(1);
             case LOW -> this.priorities.get(2);
         };
-        rotation.groups.computeIfAbsent(id.groupKey(), (_) -> new LinkedHashSet<>(2)).add(lane);
     }
 
     /**
@@ -306,16 +312,38 @@ final class FairQueue {
                 return new Offer(lane.flow(), receiver);
             }
             if (unread && !braked) {
-                int share = (this.waiting < MAX_WAITING) ? MAX_WAITING / 10 / this.lanes.size() : 1;
-                // A lane that catches up has no turns, so it must not need many queries.
-                int room = Math.min(MAX_WAITING - this.waiting, LaneWindow.MAX_RECEIVERS - lane.size());
-                return lane.beginRead((lane.isCatchingUp() && !isCrowded())
-                        ? Math.clamp(room, 1, LaneWindow.MAX_PAGE.get()) : Math.clamp(share, 1, MAX_READ_AHEAD.get()),
-                        millis);
+                return lane.beginRead(wanted(lane), millis);
             }
             wait = unread ? BRAKE : wait;
         }
         return new Wait(wait);
+    }
+
+    private int wanted(LaneWindow lane) {
+        int share = (this.waiting < MAX_WAITING) ? MAX_WAITING / 10 / this.lanes.size() : 1;
+        // A lane that catches up has no turns, so it must not need many queries.
+        int room = Math.min(MAX_WAITING - this.waiting, LaneWindow.MAX_RECEIVERS - lane.size());
+        return (lane.isCatchingUp() && !isCrowded()) ? Math.clamp(room, 1, LaneWindow.MAX_PAGE.get())
+                : Math.clamp(share, 1, MAX_READ_AHEAD.get());
+    }
+
+    /**
+     * Return a read that has just begun, and begin those that the following groups need
+     * for their turns. Small groups would otherwise need one query per turn.
+     */
+    List<Read> batchOf(Read first) {
+        Lane id = first.flow().lane();
+        int rows = MAX_READ_AHEAD.get();
+        List<Read> batch = new ArrayList<>(List.of(first));
+        rotationOf(id).groups.entrySet()
+            .stream()
+            .dropWhile((group) -> !group.getKey().equals(id.groupKey()))
+            .limit(GROUPS_PER_QUERY.get())
+            .flatMap((group) -> group.getValue().stream())
+            .filter((lane) -> !lane.flow().equals(first.flow()) && lane.equals(this.lanes.get(lane.flow()))
+                    && lane.needsShortRead(rows, first.millis()) && hasRoom(lane) && !this.paused.test(lane.flow()))
+            .forEach((lane) -> batch.add(lane.beginRead(Math.min(wanted(lane), rows), first.millis())));
+        return batch;
     }
 
     private void begin(Offer offer, long now) {

@@ -133,6 +133,11 @@ final class LaneWindow {
         return this.catchingUp || this.turnsUntilRead <= 0;
     }
 
+    /** Return whether the next turn needs a read of at most the given number of rows. */
+    boolean needsShortRead(int rows, long millis) {
+        return canRead(millis) && this.page <= rows && (this.waiting.isEmpty() || isRoundOver());
+    }
+
     boolean canRead(long millis) {
         return this.unreadFrom <= millis && this.waiting.size() < MAX_RECEIVERS;
     }

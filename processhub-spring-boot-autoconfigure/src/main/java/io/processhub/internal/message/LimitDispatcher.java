@@ -262,15 +262,25 @@ final class LimitDispatcher {
         }
     }
 
-    private void read(FairQueue.Read read) {
-        List<MessageStore.InLane> rows = null;
+    private void read(FairQueue.Read first) {
+        List<FairQueue.Read> reads;
+        synchronized (this) {
+            reads = this.queue.batchOf(first);
+        }
+        List<List<MessageStore.InLane>> pages = null;
         try {
-            rows = this.inboxes.store().readLane(read.flow().lane(), read.after(), read.limit());
+            pages = this.inboxes.store()
+                .readLanes(reads.stream()
+                    .map((read) -> new MessageStore.LaneRange(read.flow().lane(), read.after(), read.limit()))
+                    .toList());
         }
         finally {
             synchronized (this) {
-                this.queue.read(read, rows, (receiver) -> this.inboxes.typeOf(receiver).equals(read.flow().type()),
-                        Time.nanos());
+                for (int i = 0; i < reads.size(); i++) {
+                    FairQueue.Read read = reads.get(i);
+                    this.queue.read(read, (pages != null) ? pages.get(i) : null,
+                            (receiver) -> this.inboxes.typeOf(receiver).equals(read.flow().type()), Time.nanos());
+                }
             }
         }
     }

@@ -81,6 +81,9 @@ public interface MessageStore {
     /** Return the messages of a lane after a position, whether or not they are due. */
     List<InLane> readLane(Lane lane, long after, int limit);
 
+    /** Read several lanes with a shared query, and return one page for each. */
+    List<List<InLane>> readLanes(List<LaneRange> ranges);
+
     /** Return any message of a lane. */
     @Nullable StoredMessage findIn(Lane lane);
 
@@ -155,6 +158,10 @@ public interface MessageStore {
      * number
      */
     record Head(String sender, Lane lane, boolean delayed, long order) {
+    }
+
+    /** The first messages of a lane after a position. */
+    record LaneRange(Lane lane, long after, int limit) {
     }
 
     /** A pending message and its position in its lane. */

@@ -75,6 +75,8 @@ class FairQueueTest {
 
         private int duration = 20;
 
+        private int latency = 1;
+
         private FairQueue queue;
 
         private long millis = 1000;
@@ -149,7 +151,10 @@ class FairQueueTest {
                     this.events.remove().getValue().run();
                 }
                 switch (this.queue.next(this.paused, this.unavailable, now(), this.millis)) {
-                    case FairQueue.Read read -> read(read);
+                    case FairQueue.Read read -> {
+                        this.millis += this.latency;
+                        this.queue.batchOf(read).forEach(this::read);
+                    }
                     case FairQueue.Offer offer -> offer(offer);
                     case FairQueue.Wait(long nanos) ->
                         this.millis = Math.min(Math.min(end, this.millis + Math.max(1, nanos / MILLI)),
@@ -167,7 +172,6 @@ class FairQueueTest {
                 .map((row) -> new MessageStore.InLane(row.receiver(), row.position()))
                 .toList();
             this.rowsRead += page.size();
-            this.millis++;
             this.queue.read(read, fails() ? null : page, (_) -> true, now());
         }
 
@@ -308,6 +312,15 @@ class FairQueueTest {
         List<World.Row> started = world.run(60_000);
         assertThat(started).hasSizeGreaterThan(270).map(World.Row::group).doesNotHaveDuplicates();
         assertThat(world.rowsRead).isLessThan(3L * started.size());
+    }
+
+    @Test
+    void smallGroupsShareTheQueriesOfASlowDatabase() {
+        World world = new World(new Allowance(100, 0));
+        world.latency = 500;
+        List<String> groups = IntStream.range(0, 300).mapToObj((i) -> "tenant" + i).toList();
+        groups.forEach((group) -> world.send(group, 1));
+        assertThat(world.run(10_000)).map(World.Row::group).containsExactlyElementsOf(groups);
     }
 
     @Test

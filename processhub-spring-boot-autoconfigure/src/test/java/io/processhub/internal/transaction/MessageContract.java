@@ -266,6 +266,10 @@ abstract class MessageContract {
         Lane lane = store.laneOf("durable", HubMessage.Priority.NORMAL, group);
         List<MessageStore.InLane> rows = store.readLane(lane, -1, 10);
         assertThat(store.readLane(lane, rows.get(1).position(), 3)).isEqualTo(rows.subList(2, 5));
+        assertThat(store.readLanes(List.of(new MessageStore.LaneRange(lane, rows.get(1).position(), 3),
+                new MessageStore.LaneRange(lane, rows.getLast().position(), 3),
+                new MessageStore.LaneRange(lane, -1, 1))))
+            .isEqualTo(List.of(rows.subList(2, 5), List.of(), rows.subList(0, 1)));
         assertThat(store.discardAll(
                 store.list(StoredMessage.Status.PENDING, null, 2, (message) -> message.lane().equals(lane)).messages(),
                 1))

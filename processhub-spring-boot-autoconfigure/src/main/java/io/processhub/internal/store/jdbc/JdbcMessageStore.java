@@ -6,6 +6,7 @@ import java.sql.Types;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -552,13 +553,41 @@ final class JdbcMessageStore implements MessageStore {
         return readLane(this.select, lane, -1, 1, JdbcMessageStore::read).stream().findFirst().orElse(null);
     }
 
+    private <T> List<T> readLane(String from, Lane lane, long after, int limit, SqlSession.RowReader<T> reader) {
+        return this.executor
+            .execute((session) -> query(session, lanePage(session, from, new LaneRange(lane, after, limit)), reader));
+    }
+
+    @Override
+    public List<List<InLane>> readLanes(List<LaneRange> ranges) {
+        return this.executor.execute((session) -> {
+            List<List<InLane>> pages = new ArrayList<>();
+            for (List<LaneRange> part : session.split(ranges, (_) -> 0)) {
+                Sql sql = new Sql("");
+                for (int i = 0; i < part.size(); i++) {
+                    Sql page = lanePage(session,
+                            "select " + pages.size() + " as page_index, receiver, poll_at from " + this.table,
+                            part.get(i));
+                    sql = (part.size() == 1) ? page : sql.add((i == 0) ? "(" : " union all (").add(page).add(")");
+                    pages.add(new ArrayList<>());
+                }
+                query(session, sql,
+                        (row) -> Map.entry(row.getInt(1), new InLane(ChildKey.of(row.getString(2)), row.getLong(3))))
+                    .forEach((row) -> pages.get(row.getKey()).add(row.getValue()));
+            }
+            // A union need not keep the order of its parts.
+            pages.forEach((rows) -> rows.sort(Comparator.comparingLong(InLane::position)));
+            return pages;
+        });
+    }
+
     /**
      * An earlier version leaves the lane in the rows that it removes from their inboxes.
      */
-    private <T> List<T> readLane(String from, Lane lane, long after, int limit, SqlSession.RowReader<T> reader) {
-        return this.executor.execute((session) -> query(session, new Sql(from
+    private static Sql lanePage(SqlSession session, String from, LaneRange range) {
+        return new Sql(from
                 + " where poll_queue = ? and poll_at > ? and coalesce(inbox, '') <> '' order by poll_queue, poll_at"
-                + session.dialect().limit(limit), lane.value(), after), reader));
+                + session.dialect().limit(range.limit()), range.lane().value(), range.after());
     }
 
     @Override
