@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.BackgroundWork;
+import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.state.StateSettings;
@@ -102,8 +103,9 @@ public final class Entities {
     }
 
     /** Create the deletion of the entities whose retention has passed. */
-    public DueWork.Source createRetentionSweep(String type, Duration retention, ChildClient.Caller calls) {
-        return new RetentionSweep(type, retention, this.maintenance, calls, this.responsible, this.background);
+    public DueWork.Source createRetentionSweep(String type, Duration retention, ChildClient.Caller calls,
+            SharedTexts texts) {
+        return new RetentionSweep(type, retention, this.maintenance, calls, this.responsible, this.background, texts);
     }
 
     /** Return the condition of the passivated entities' alarms that this member polls. */

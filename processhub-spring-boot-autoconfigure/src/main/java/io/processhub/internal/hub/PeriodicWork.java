@@ -150,8 +150,8 @@ final class PeriodicWork {
         for (String type : types.names()) {
             Duration retention = types.retention(type);
             if (retention != null) {
-                poll("apply the retention of entity type '" + type + "'",
-                        this.entities.createRetentionSweep(type, retention, this.calling.calls()));
+                poll("apply the retention of entity type '" + type + "'", this.entities.createRetentionSweep(type,
+                        retention, this.calling.calls(), this.setup.cluster().texts()));
             }
         }
         DurableStateStore durable = this.setup.states().store().durable();
