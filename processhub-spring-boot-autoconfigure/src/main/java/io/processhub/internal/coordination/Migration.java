@@ -96,7 +96,8 @@ final class Migration {
             this.moves.cancel(row.key());
         }
         this.work.cancelIfOutdated(row.key());
-        this.moves.enqueue(row.key(), target, this.member.isDraining() ? Instant.MAX : this.member.now());
+        this.moves.enqueue(row.key(), row.spec().type(), target,
+                this.member.isDraining() ? Instant.MAX : this.member.now());
     }
 
     /**

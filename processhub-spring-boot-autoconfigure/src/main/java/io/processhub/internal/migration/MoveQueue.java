@@ -10,12 +10,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 import io.processhub.ChildKey;
@@ -40,11 +41,16 @@ public final class MoveQueue {
     private static final int GROWTH = 2;
 
     /**
-     * The children that are waiting to move, sorted by where their data is stored.
-     * Children that are stored together then move together, which needs a few map calls
-     * instead of one per child.
+     * Sorts children by where their data is stored. Children that are stored together
+     * then move together, which needs a few map calls instead of one per child.
      */
-    private final SortedSet<ChildKey> waiting;
+    private final Comparator<ChildKey> order;
+
+    /** The route of each waiting child, as of its latest reconciliation. */
+    private final Map<ChildKey, Route> waiting = new HashMap<>();
+
+    /** The waiting children by route, so that a blocked route is skipped as a whole. */
+    private final Map<Route, NavigableSet<ChildKey>> routes = new LinkedHashMap<>();
 
     private final Map<ChildKey, Move> moving = new LinkedHashMap<>();
 
@@ -53,9 +59,6 @@ public final class MoveQueue {
 
     /** The children whose moves were canceled while their work was held back. */
     private final List<ChildKey> released = new ArrayList<>();
-
-    /** The target of each child, as of its latest reconciliation. */
-    private final Map<ChildKey, MemberId> targets = new HashMap<>();
 
     /** When each child first deferred its move. */
     private final Map<ChildKey, Instant> deferredSince = new HashMap<>();
@@ -79,7 +82,10 @@ public final class MoveQueue {
      * @param bucket returns the bucket in which a child's record is stored
      */
     public MoveQueue(ToIntFunction<ChildKey> bucket) {
-        this.waiting = new TreeSet<>(Comparator.comparingInt(bucket).thenComparing(Comparator.naturalOrder()));
+        this.order = Comparator.comparingInt(bucket).thenComparing(Comparator.naturalOrder());
+    }
+
+    private record Route(String type, @Nullable MemberId target) {
     }
 
     private record Away(MemberId target, Instant until) {
@@ -200,27 +206,35 @@ public final class MoveQueue {
      * Queue the move of a running child that belongs on another member.
      * @param target the destination, or {@code null} if there is none
      */
-    public void enqueue(ChildKey key, @Nullable MemberId target, Instant now) {
-        if (target == null) {
-            this.targets.remove(key);
-        }
-        else {
-            this.targets.put(key, target);
-        }
+    public void enqueue(ChildKey key, String type, @Nullable MemberId target, Instant now) {
         Move move = find(key);
         if (move != null && move.isPreliminary() && target != null && !target.equals(move.target())) {
             cancel(key);
             move = null;
         }
-        if (move == null && !now.isBefore(this.notBefore.getOrDefault(key, Instant.MIN))) {
-            this.waiting.add(key);
+        boolean waited = dequeue(key) != null;
+        if (waited || move == null && !now.isBefore(this.notBefore.getOrDefault(key, Instant.MIN))) {
+            Route route = new Route(type, target);
+            this.waiting.put(key, route);
+            this.routes.computeIfAbsent(route, (_) -> new TreeSet<>(this.order)).add(key);
         }
+    }
+
+    private @Nullable Route dequeue(ChildKey key) {
+        Route route = this.waiting.remove(key);
+        if (route != null) {
+            Set<ChildKey> keys = Objects.requireNonNull(this.routes.get(route));
+            keys.remove(key);
+            if (keys.isEmpty()) {
+                this.routes.remove(route);
+            }
+        }
+        return route;
     }
 
     /** Stop tracking a child that has left or no longer needs to move. */
     public void end(ChildKey key) {
         cancel(key);
-        this.targets.remove(key);
         this.deferredSince.remove(key);
         this.notBefore.remove(key);
     }
@@ -284,7 +298,7 @@ public final class MoveQueue {
         if (move != null && move.holdsWork) {
             this.released.add(key);
         }
-        this.waiting.remove(key);
+        dequeue(key);
         this.moving.remove(key);
         this.suspended.remove(key);
     }
@@ -370,13 +384,11 @@ public final class MoveQueue {
 
     /**
      * Begin the next moves, regardless of how many children their targets have received.
-     * @param permitted decides last whether the move of a child to a member begins
+     * @param permitted decides last whether the move of a child to a member begins. After
+     * {@code count} rejections for one type and member, their other children are skipped.
      */
     public List<ChildKey> begin(int count, BiPredicate<ChildKey, MemberId> permitted) {
-        return begin(this.waiting.stream().filter((key) -> {
-            MemberId target = this.targets.get(key);
-            return target == null || permitted.test(key, target);
-        }).limit(count).toList());
+        return begin(select(count, (_) -> true, permitted));
     }
 
     /**
@@ -394,11 +406,38 @@ public final class MoveQueue {
         Map<MemberId, Integer> onTheirWay = new HashMap<>();
         this.moving.forEach((key, move) -> count(onTheirWay, slow.contains(key) ? null : move.target()));
         this.away.values().forEach((child) -> count(onTheirWay, child.target()));
-        return begin(count, (key, target) -> {
-            boolean begins = onTheirWay.getOrDefault(target, 0) < room(target) && permitted.test(key, target);
+        return begin(select(count, (target) -> onTheirWay.getOrDefault(target, 0) < room(target), (key, target) -> {
+            boolean begins = permitted.test(key, target);
             count(onTheirWay, begins ? target : null);
             return begins;
-        });
+        }));
+    }
+
+    /** Merge the routes in the order of their children, until enough may move. */
+    private List<ChildKey> select(int count, Predicate<MemberId> hasRoom, BiPredicate<ChildKey, MemberId> permitted) {
+        List<ChildKey> selected = new ArrayList<>();
+        Map<Route, Integer> rejections = new HashMap<>();
+        NavigableSet<ChildKey> heads = new TreeSet<>(this.order);
+        this.routes.values().forEach((keys) -> heads.add(keys.first()));
+        while (selected.size() < count && !heads.isEmpty()) {
+            ChildKey key = heads.removeFirst();
+            Route route = Objects.requireNonNull(this.waiting.get(key));
+            MemberId target = route.target();
+            if (target != null && !hasRoom.test(target)) {
+                continue;
+            }
+            if (target == null || permitted.test(key, target)) {
+                selected.add(key);
+            }
+            else {
+                rejections.merge(route, 1, Integer::sum);
+            }
+            ChildKey next = Objects.requireNonNull(this.routes.get(route)).higher(key);
+            if (next != null && rejections.getOrDefault(route, 0) < count) {
+                heads.add(next);
+            }
+        }
+        return selected;
     }
 
     private static void count(Map<MemberId, Integer> children, @Nullable MemberId target) {
@@ -412,8 +451,7 @@ public final class MoveQueue {
     }
 
     private List<ChildKey> begin(List<ChildKey> next) {
-        next.forEach(this.waiting::remove);
-        next.forEach((key) -> this.moving.put(key, new Move(this.targets.get(key))));
+        next.forEach((key) -> this.moving.put(key, new Move(Objects.requireNonNull(dequeue(key)).target())));
         return next;
     }
 

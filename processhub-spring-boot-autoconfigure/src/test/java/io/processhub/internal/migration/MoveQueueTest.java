@@ -1,6 +1,7 @@
 package io.processhub.internal.migration;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -21,7 +22,7 @@ class MoveQueueTest {
     private final MoveQueue moves = new MoveQueue(RegistryView::bucket);
 
     private void want(String prefix, int count, MemberId target) {
-        IntStream.range(0, count).forEach((i) -> this.moves.enqueue(ChildKey.of(prefix + i), target, NOW));
+        IntStream.range(0, count).forEach((i) -> this.moves.enqueue(ChildKey.of(prefix + i), prefix, target, NOW));
     }
 
     /** Record that the child was transferred to the new member. */
@@ -83,6 +84,27 @@ class MoveQueueTest {
         assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).isEmpty();
         want("b", 10, NEWCOMER);
         assertThat(this.moves.beginSlowly(64, Set.of(), (_, _) -> true)).hasSize(1);
+    }
+
+    @Test
+    void typeWithoutPermitsIsNotSearchedAndHidesNoOther() {
+        want("limited", 10_000, NEWCOMER);
+        want("free", 2, NEWCOMER);
+        List<ChildKey> tested = new ArrayList<>();
+        assertThat(this.moves.begin(8, (key, _) -> tested.add(key) && key.value().startsWith("free"))).hasSize(2);
+        assertThat(tested).hasSize(10);
+    }
+
+    @Test
+    void childrenMoveInTheOrderOfTheirBucketsToTheirLatestTargets() {
+        MemberId other = new MemberId("other");
+        want("a", 50, NEWCOMER);
+        want("b", 50, NEWCOMER);
+        want("a", 20, other);
+        assertThat(this.moves.begin(200, (_, _) -> true).stream().map(RegistryView::bucket).toList()).hasSize(100)
+            .isSorted();
+        assertThat(this.moves.moving((_, move) -> other.equals(move.target()))).hasSize(20);
+        assertThat(this.moves.waiting()).isZero();
     }
 
 }
