@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoppedStarts {
 
-    private static final int MAX_STOPS = 100_000;
-
     /** The stops whose tombstones have been replaced, oldest first. */
     private final SequencedMap<Start, Stop> stops = new LinkedHashMap<>();
 
@@ -56,16 +54,12 @@ public final class StoppedStarts {
             return;
         }
         if (old.isRemoved() && (!row.isRemoved() || row.startId() != old.startId())) {
-
             Ending.of(old)
                 .map(ChildEnding::by)
                 .map(Ending::stoppedBy)
                 .filter((ending) -> !ending.isAutomatic())
                 .ifPresent(
                         (ending) -> this.stops.put(new Start(old), new Stop(old.removedAt(), old.version(), ending)));
-            if (this.stops.size() > MAX_STOPS) {
-                this.stops.pollFirstEntry();
-            }
         }
         if (stopOf(row) == null) {
             this.displaced.remove(row.key());
@@ -106,6 +100,20 @@ public final class StoppedStarts {
 
     void expire(Instant before) {
         this.stops.values().removeIf((stop) -> stop.time() < before.toEpochMilli());
+    }
+
+    /**
+     * Reduce the stops to a number, but forget only those from before a time.
+     * @return whether any was forgotten
+     */
+    boolean trim(int max, Instant before) {
+        int size = this.stops.size();
+        for (var oldest = this.stops.values().iterator(); this.stops.size() > max && oldest.hasNext();) {
+            if (oldest.next().time() < before.toEpochMilli()) {
+                oldest.remove();
+            }
+        }
+        return this.stops.size() < size;
     }
 
 }

@@ -234,7 +234,7 @@ public final class Synchronizer {
             }
         });
         expired.forEach(this.view::evict);
-        this.updates.stoppedStarts().expire(before);
+        this.retention.expire(this.updates.stoppedStarts());
         this.quorum.table().purgeEntities(this.member.now(), (key) -> this.view.get(key) != null);
         this.quorum.grants().purgeEntities((key) -> this.view.get(key) != null);
         this.quorum.table().purge(before, (key) -> this.view.get(key) != null);

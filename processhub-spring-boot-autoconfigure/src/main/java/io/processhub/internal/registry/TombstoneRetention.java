@@ -45,6 +45,9 @@ public final class TombstoneRetention {
 
     private boolean warned;
 
+    /** Whether stops have been forgotten early while a member is missing. */
+    private boolean trimmed;
+
     /**
      * Create an instance.
      * @param usual how long tombstones are retained while no member is missing
@@ -79,7 +82,7 @@ public final class TombstoneRetention {
         boolean missed = this.member.now().isBefore(this.member.membership().lastArrival().plus(this.usual))
                 || missesMember() || !this.missing.isEmpty();
         boolean fits = this.view.tombstones() <= MAX_TOMBSTONES;
-        boolean overflows = !fits && missesMember();
+        boolean overflows = (!fits || this.trimmed) && missesMember();
         if (overflows && !this.warned && this.member.isOldest()) {
             this.member.warn("More than " + MAX_TOMBSTONES + " stopped children are remembered while a member is"
                     + " missing. The older ones are forgotten, and that member may start them again if it returns.");
@@ -93,6 +96,13 @@ public final class TombstoneRetention {
      */
     Instant expiredBefore() {
         return this.member.now().minus(this.longer ? this.usual.multipliedBy(EXTENSION_FACTOR) : this.usual);
+    }
+
+    /** Apply the same retention and limit to the stops whose tombstones were replaced. */
+    void expire(StoppedStarts stops) {
+        stops.expire(expiredBefore());
+        boolean forgotten = stops.trim(MAX_TOMBSTONES, this.member.now().minus(this.usual));
+        this.trimmed = (this.trimmed || forgotten) && missesMember();
     }
 
 }

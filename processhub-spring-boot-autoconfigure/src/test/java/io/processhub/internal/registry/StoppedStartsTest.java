@@ -1,5 +1,6 @@
 package io.processhub.internal.registry;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -54,6 +55,21 @@ class StoppedStartsTest {
         assertThat(corrected(stopped(FIRST, 5, Ending.BY_APPLICATION), SECOND, TAKEN_OVER,
                 stopped(TAKEN_OVER, 9, Ending.BY_APPLICATION))
             .isRemoved()).isTrue();
+    }
+
+    @Test
+    void recentStopIsRememberedHoweverManyFollow() {
+        StoppedStarts stops = new StoppedStarts(() -> false);
+        for (int start = 1; start <= 100_001; start++) {
+            stops.replaced(stopped(new ChildRecord(SPEC, 10, 1, List.of(), start, 0), 5, Ending.BY_APPLICATION),
+                    SECOND);
+        }
+        assertThat(stops.trim(100_000, Instant.ofEpochMilli(5))).isFalse();
+        assertThat(stops.correction(TAKEN_OVER)).isNotNull();
+
+        assertThat(stops.trim(100_000, Instant.ofEpochMilli(6))).isTrue();
+        assertThat(stops.correction(TAKEN_OVER)).isNull();
+        assertThat(stops.correction(SECOND)).isNotNull();
     }
 
 }
