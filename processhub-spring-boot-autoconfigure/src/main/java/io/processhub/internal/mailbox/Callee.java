@@ -13,6 +13,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
 import io.processhub.internal.chain.CodeOwner;
 import io.processhub.internal.protocol.LazyCollections;
+import io.processhub.internal.runtime.BackgroundScope;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -100,6 +101,14 @@ public final class Callee {
     boolean queueBehindDeferred(LocalTask task) {
         DeferredTasks earlier = this.deferred;
         return earlier != null && !task.isRetried() && earlier.queueBehindOthers(task);
+    }
+
+    /** Restore the place of a deferred task in the queue for connections. */
+    void restorePlace(LocalTask task, @Nullable BackgroundScope scope) {
+        DeferredTasks earlier = this.deferred;
+        if (earlier != null && scope != null) {
+            earlier.restorePlace(task, scope);
+        }
     }
 
     /**

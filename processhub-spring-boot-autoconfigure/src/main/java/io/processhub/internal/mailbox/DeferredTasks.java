@@ -8,9 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 import io.processhub.ChildCallException;
+import io.processhub.internal.runtime.BackgroundScope;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Backoff;
+import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ final class DeferredTasks {
     private final Deque<LocalTask> tasks = new ArrayDeque<>();
 
     private int deferrals;
+
+    /** When the first task was first deferred. */
+    private long deferredAt;
 
     DeferredTasks(ChildMailbox mailbox) {
         this.mailbox = mailbox;
@@ -58,11 +63,21 @@ final class DeferredTasks {
             this.tasks.add(task);
             return;
         }
+        if (this.deferrals == 0) {
+            this.deferredAt = Time.nanos();
+        }
         long millis = DELAYS.delay(++this.deferrals).toMillis();
         Scheduler.SHARED
             .delaying(Duration.ofMillis(ThreadLocalRandom.current().nextLong(millis / 2, millis)),
                     Threads.virtual("processhub-deferred"))
             .execute(() -> offer(task));
+    }
+
+    /** Put a task that was deferred ahead of the work that has begun to wait since. */
+    synchronized void restorePlace(LocalTask task, BackgroundScope scope) {
+        if (this.deferrals > 0 && this.tasks.peekFirst() == task) {
+            scope.setDeferredAt(this.deferredAt);
+        }
     }
 
     private void continueAfter(LocalTask task) {

@@ -35,6 +35,7 @@ final class TaskExecution extends MailboxExecution {
 
     @Override
     void invoke() {
+        this.callee.restorePlace(this.task, background());
         this.task.action().accept(this.callee.bean());
     }
 

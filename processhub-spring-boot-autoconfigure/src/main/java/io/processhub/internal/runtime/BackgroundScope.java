@@ -21,6 +21,8 @@ public final class BackgroundScope implements AutoCloseable {
 
     private @Nullable Exception denial;
 
+    private @Nullable Long deferredAt;
+
     private volatile boolean waiting;
 
     private volatile long waitedUntil = Time.nanos();
@@ -54,6 +56,20 @@ public final class BackgroundScope implements AutoCloseable {
 
     public boolean isDeferrable() {
         return this.deferrable.getAsBoolean();
+    }
+
+    /** Record the {@link Time#nanos()} at which this work was first deferred. */
+    public void setDeferredAt(long time) {
+        this.deferredAt = time;
+    }
+
+    /**
+     * Return the time that decides the place of a request for a connection. Deferred work
+     * keeps its place until it has begun.
+     */
+    public long queuedSince(long now) {
+        Long since = this.deferredAt;
+        return (since != null && isDeferrable()) ? since : now;
     }
 
     /** Record whether the thread is waiting for its type's share. */

@@ -4,10 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -49,7 +47,7 @@ final class ConnectionBudget {
 
     private final List<Permit> held = new ArrayList<>();
 
-    private final Set<Permit> waiting = new LinkedHashSet<>();
+    private final List<Permit> waiting = new ArrayList<>();
 
     private final Map<String, Long> deniedAt = new HashMap<>();
 
@@ -59,6 +57,8 @@ final class ConnectionBudget {
         private final BackgroundScope work;
 
         private final long requestedAt = Time.nanos();
+
+        private final long queuedSince;
 
         private final CountDownLatch granted = new CountDownLatch(1);
 
@@ -70,6 +70,7 @@ final class ConnectionBudget {
 
         private Permit(BackgroundScope work) {
             this.work = work;
+            this.queuedSince = work.queuedSince(this.requestedAt);
         }
 
         /** End this permit as soon as a condition holds. */
@@ -112,7 +113,11 @@ final class ConnectionBudget {
     }
 
     private synchronized int enqueue(Permit permit) {
-        this.waiting.add(permit);
+        int place = this.waiting.size();
+        while (place > 0 && permit.queuedSince - this.waiting.get(place - 1).queuedSince < 0) {
+            place--;
+        }
+        this.waiting.add(place, permit);
         return update();
     }
 

@@ -11,10 +11,12 @@ import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +103,24 @@ class ConnectionBudgetTest {
         call.borrow();
     }
 
+    @Test
+    void deferredTaskIsAheadOfThoseThatHaveWaitedLess() throws Exception {
+        ConnectionBudget budget = new ConnectionBudget(() -> 1);
+        long deferredAt = Time.nanos();
+        ConnectionBudget.Permit held = new Task("a").acquire(budget).get(1, TimeUnit.MINUTES);
+        Future<ConnectionBudget.Permit> later = new Task("a").acquire(budget);
+        await().until(() -> budget.update() == 1);
+        Task deferred = new Task("a", true);
+        deferred.thread.execute(() -> Objects.requireNonNull(BackgroundScope.current()).setDeferredAt(deferredAt));
+        Future<ConnectionBudget.Permit> repeated = deferred.acquire(budget);
+        await().until(() -> budget.update() == 2);
+
+        budget.release(held);
+
+        await().until(() -> repeated.isDone() || later.isDone());
+        assertThat(later.isDone()).isFalse();
+    }
+
     private void occupy(String type, int connections) throws Exception {
         for (int i = 0; i < connections; i++) {
             new Task(type).borrow();
@@ -127,6 +147,10 @@ class ConnectionBudgetTest {
                 BackgroundScope.open(type, () -> deferrable);
                 ConnectionBudgetTest.this.reserves.attach(null);
             });
+        }
+
+        Future<ConnectionBudget.Permit> acquire(ConnectionBudget budget) {
+            return this.thread.submit(() -> budget.acquire(BackgroundScope.current(), Time.after(Duration.ofHours(1))));
         }
 
         Connection borrow() throws Exception {
