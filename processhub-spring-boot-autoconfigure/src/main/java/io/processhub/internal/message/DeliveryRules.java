@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 
 import io.processhub.MessagePostponedException;
 import io.processhub.internal.store.MessageChange;
@@ -51,6 +53,38 @@ public final class DeliveryRules {
             ordered.add(next);
         }
         return ordered;
+    }
+
+    /**
+     * Return the senders whose ordered messages may overtake a delayed one of their own,
+     * because the page is full of delayed messages that were stored late.
+     */
+    static List<String> sendersInDoubt(List<StoredMessage> page, List<StoredMessage> ordered, int limit) {
+        LongSummaryStatistics delayed = page.stream()
+            .mapToLong(StoredMessage::dueAt)
+            .filter((dueAt) -> dueAt != 0)
+            .summaryStatistics();
+        return ordered.stream()
+            .filter((message) -> delayed.getCount() >= limit && message.dueAt() == 0
+                    && message.sentAt() > delayed.getMax())
+            .map(StoredMessage::sender)
+            .distinct()
+            .toList();
+    }
+
+    /** Fill the places of a sender's messages with its actual first ones. */
+    static List<StoredMessage> replace(List<StoredMessage> ordered, String sender, List<StoredMessage> first) {
+        Iterator<StoredMessage> own = first.iterator();
+        List<StoredMessage> result = new ArrayList<>();
+        for (StoredMessage message : ordered) {
+            if (!message.sender().equals(sender)) {
+                result.add(message);
+            }
+            else if (own.hasNext()) {
+                result.add(own.next());
+            }
+        }
+        return result;
     }
 
     /** Only the rows of one sender are in the order of their times. */

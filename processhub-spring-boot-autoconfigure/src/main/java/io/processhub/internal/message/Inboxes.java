@@ -51,7 +51,16 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
 
     /** Return the first messages, whether or not they are paused. */
     List<StoredMessage> read(ChildKey receiver, int limit) {
-        return DeliveryRules.order(store().next(receiver, now(), limit), limit);
+        List<StoredMessage> page = store().next(receiver, now(), limit);
+        List<StoredMessage> ordered = DeliveryRules.order(page, limit);
+        for (String sender : DeliveryRules.sendersInDoubt(page, ordered, limit)) {
+            ordered = DeliveryRules.replace(ordered, sender, readFrom(receiver, sender, limit));
+        }
+        return ordered;
+    }
+
+    private List<StoredMessage> readFrom(ChildKey receiver, String sender, int limit) {
+        return DeliveryRules.order(store().nextFrom(receiver, sender, now(), limit), limit);
     }
 
     /** Return the next messages that are not paused. */
@@ -116,7 +125,7 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
     }
 
     private List<StoredMessage> nextFrom(ChildKey receiver, String sender, int limit) {
-        return withoutPaused(DeliveryRules.order(store().nextFrom(receiver, sender, now(), limit), limit));
+        return withoutPaused(readFrom(receiver, sender, limit));
     }
 
     private List<StoredMessage> withoutPaused(List<StoredMessage> page) {

@@ -524,12 +524,23 @@ abstract class MessageContract {
     /** An overdue message gets a late row from a slow commit or an operator's retry. */
     @Test
     void dueMessageStaysAheadOfItsSendersLaterPlainOne() {
+        deliverBeforeLateRows(2).assertState(1L, 2L);
+    }
+
+    @Test
+    void dueMessageStaysAheadOfAFullPageOfItsSendersPlainOnes() {
+        deliverBeforeLateRows(2, 3).assertState(1L, 2L, 3L);
+    }
+
+    private Handle deliverBeforeLateRows(int... plain) {
         Handle paused = this.cluster.create("ordinary");
         this.hub.pause(paused.id()).join();
         long now = this.cluster.clock().millis();
         this.hub.send(paused.message((a) -> a.add(1)).after(Duration.ofSeconds(1)));
         this.cluster.clock().advance(Duration.ofSeconds(2));
-        this.hub.send(paused.message((a) -> a.add(2)));
+        for (int amount : plain) {
+            this.hub.send(paused.message((a) -> a.add(amount)));
+        }
         for (int i = 0; i < 40; i++) {
             StoredMessage other = unannounced(paused, now, script((a) -> a.amounts()));
             database().commitMessages(List.of(new MessageChange.Send(new StoredMessage(other.id(), other.id(), "other",
@@ -537,7 +548,7 @@ abstract class MessageContract {
         }
         this.hub.resume(paused.id()).join();
         drain(paused);
-        paused.assertState(1L, 2L);
+        return paused;
     }
 
     @Test
