@@ -48,6 +48,7 @@ import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.Attempts;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.TransactionOwner;
@@ -767,7 +768,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     /**
      * Acknowledge a deletion once a crash cannot bring the entity back. Other work that
-     * has deleted it waits only briefly, because its own changes are committed.
+     * has deleted it must not time out, because its own changes are committed. A call
+     * therefore waits for at most half of its remaining time.
      */
     @Override
     public void reply(MailboxWork work, CallResult result) {
@@ -781,6 +783,12 @@ public final class Incarnation implements TimedChild, MailboxOwner {
                             : CallResult.Failed.of(ChildCallException.Reason.CHILD_STOPPED,
                                     "the deletion was not confirmed, because the entity's range ended on this member")),
                     pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
+        }
+        else if (work instanceof IncomingCall call) {
+            pending.copy()
+                .completeOnTimeout(false, (call.deadline() - Time.nanos()) / 2, TimeUnit.NANOSECONDS)
+                .thenRunAsync(() -> call.reply(result),
+                        pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
         }
         else {
             pending.copy().completeOnTimeout(false, 1, TimeUnit.SECONDS).join();

@@ -76,7 +76,8 @@ final class Hosting implements IncomingCalls.Mailboxes {
                         this::activeMailbox, (key) -> activateForCaller(key, true), this.calls),
                 member.background(),
                 new Members(member.id(), member.view()::members, member.view()::knowsAllNodes, locator::responsibleFor,
-                        setup.cluster(), member::isReady, this.runningWork::isLeaving, setup.execution().connections()));
+                        setup.cluster(), member::isReady, this.runningWork::isLeaving,
+                        setup.execution().connections()));
         this.sender = new MessageSender(setup.hubId(), this.delivery, setup.states(), setup.types().json(),
                 setup.observer());
         this.threads = new ChildThreads(createHost(monitor), member.scheduler(), locator::isClaimed);

@@ -109,8 +109,8 @@ final class ReceiverQueue {
 
     private void add(Lane lane, ChildKey receiver) {
         long queuedAt = Time.nanos();
-        tasks(lane).computeIfAbsent(receiver,
-                (_) -> this.background.execute(lane.kind(), lane.type(), (task) -> run(lane, receiver, task, queuedAt)));
+        tasks(lane).computeIfAbsent(receiver, (_) -> this.background.execute(lane.kind(), lane.type(),
+                (task) -> run(lane, receiver, task, queuedAt)));
     }
 
     private void run(Lane lane, ChildKey receiver, BackgroundWork.Task task, long queuedAt) {

@@ -38,6 +38,7 @@ import io.processhub.internal.hazelcast.map.StateKey;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.H2Databases;
 import io.processhub.support.MapFaults;
@@ -53,7 +54,6 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.annotation.Configuration;
@@ -159,22 +159,37 @@ class EntityLifeClusterTest {
             trial.start();
             String id = trial.create(Activity.DELETED);
             trial.awaitTicks(id, 2);
-            await().until(() -> HazelcastBackups.areComplete(trial.victim().bean(HazelcastInstance.class)));
-            StateKey list = new StateKey(EntityRanges.of(Trial.key(Activity.DELETED, id)));
-            HazelcastInstance owner = trial.cluster.members()
-                .stream()
-                .map((member) -> member.bean(HazelcastInstance.class))
-                .filter((member) -> member.getPartitionService().getPartition(list).getOwner().localMember())
-                .findFirst()
-                .orElseThrow();
 
-            MapFaults.whileBlocked(owner.getMap(HazelcastConfigs.statesName("default")), list,
+            whileListIsBlocked(trial, id,
                     () -> assertThat(trial.hub()
                         .deleteEntity(TickerApi.class, id, CallOptions.defaults().withTimeout(Duration.ofSeconds(2))))
                         .failsWithin(TestApplications.LONG));
 
             trial.hub().deleteEntity(TickerApi.class, id).join();
+
+            // A call in which the entity deletes itself waits too.
+            TickerApi entity = trial.hub()
+                .entity(TickerApi.class, id, CallOptions.defaults().withTimeout(TestApplications.LONG));
+            entity.add(1);
+            CompletableFuture<Boolean> reply = new CompletableFuture<>();
+            whileListIsBlocked(trial, id, () -> {
+                reply.completeAsync(entity::deleteSelf, Thread::startVirtualThread);
+                await().during(Duration.ofMillis(1500)).until(() -> !reply.isDone());
+            });
+            assertThat(reply).succeedsWithin(TestApplications.LONG).isEqualTo(true);
         }
+    }
+
+    private void whileListIsBlocked(Trial trial, String id, Runnable action) {
+        await().until(() -> HazelcastBackups.areComplete(trial.victim().bean(HazelcastInstance.class)));
+        StateKey list = new StateKey(EntityRanges.of(Trial.key(Activity.DELETED, id)));
+        HazelcastInstance owner = trial.cluster.members()
+            .stream()
+            .map((member) -> member.bean(HazelcastInstance.class))
+            .filter((member) -> member.getPartitionService().getPartition(list).getOwner().localMember())
+            .findFirst()
+            .orElseThrow();
+        MapFaults.whileBlocked(owner.getMap(HazelcastConfigs.statesName("default")), list, action);
     }
 
     @Tag("long")
@@ -544,6 +559,8 @@ class EntityLifeClusterTest {
 
         long epoch();
 
+        boolean deleteSelf();
+
         void addAt(Instant time);
 
         /** Block until the test continues, whatever interrupts arrive. */
@@ -581,6 +598,11 @@ class EntityLifeClusterTest {
             ticked.computeIfAbsent(this.child.key().value(), (_) -> ConcurrentHashMap.newKeySet())
                 .add(this.child.member());
             return this.count.update(0, (before) -> before + amount);
+        }
+
+        @Override
+        public boolean deleteSelf() {
+            return UnitOfWork.deleteWithCurrent("default", this.child.key());
         }
 
         @Override
