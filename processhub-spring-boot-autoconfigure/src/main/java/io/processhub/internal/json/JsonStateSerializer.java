@@ -10,13 +10,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.processhub.StateSerializer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.Assert;
 import org.springframework.util.function.ThrowingFunction;
 
@@ -86,7 +84,11 @@ public final class JsonStateSerializer implements StateSerializer {
             return next;
         }
         try {
-            byte[] bytes = merge(tree(stored), reading, next, type);
+            StateTrees trees = new StateTrees();
+            UnknownFields fields = findUnknown(tree(stored), reading, type, trees);
+            JsonNode merged = trees.write(deserialize(next, type), type, this.json);
+            fields.copyTo(merged);
+            byte[] bytes = this.json.bytes(merged, JsonNode.class);
             requireReadable(bytes, reading, next, type);
             return bytes;
         }
@@ -98,30 +100,16 @@ public final class JsonStateSerializer implements StateSerializer {
         }
     }
 
-    private byte[] merge(JsonNode stored, Reading reading, byte[] next, Type type) throws IOException {
+    private UnknownFields findUnknown(JsonNode stored, Reading reading, Type type, StateTrees trees) {
         Assert.state(StateVersions.of(type).isCurrent(stored), "it has another @StateVersion");
         Set<String> names = new HashSet<>(reading.nulls());
         reading.unknown().forEach((owner, own) -> {
-            Assert.state(own.stream().noneMatch((name) -> this.json.check().seemsRenamed(stored, owner, name)),
-                    "it also lacks a field, so one may have been renamed");
+            own.forEach((name) -> Assert.state(!this.json.check().seemsRenamed(stored, owner, name),
+                    () -> "state" + Objects.toString(JsonTrees.findPath(stored, (node) -> node.has(name)), "")
+                            + " also lacks a field, so one may have been renamed"));
             names.addAll(own);
         });
-        JsonNode merged = tree(next);
-        new UnknownFields(stored, tree(serialize(reading.state(), type)), names, typeProperties(reading))
-            .copyTo(merged);
-        return this.json.bytes(merged, JsonNode.class);
-    }
-
-    /** Return the properties that name the subtypes that have unknown fields. */
-    private static Set<String> typeProperties(Reading reading) {
-        return reading.unknown()
-            .keySet()
-            .stream()
-            .map((owner) -> AnnotationUtils.findAnnotation(owner, JsonTypeInfo.class))
-            .filter(Objects::nonNull)
-            .map((info) -> info.property().isEmpty() ? info.use().getDefaultPropertyName() : info.property())
-            .filter(Objects::nonNull)
-            .collect(Collectors.toSet());
+        return new UnknownFields(stored, trees.write(reading.state(), type, this.json), names, trees);
     }
 
     /** Verify that the next read accepts a merged state, and finds the same fields. */
@@ -135,18 +123,20 @@ public final class JsonStateSerializer implements StateSerializer {
                     "they would move to another class"));
         try {
             if (!after.unknown().isEmpty()) {
-                merge(tree(bytes), after, known, type);
+                findUnknown(tree(bytes), after, type, new StateTrees());
             }
         }
         catch (IllegalStateException ex) {
             throw new IllegalStateException(
-                    "the new value omits a field or changes its form, so the next read would reject the state", ex);
+                    "the new value omits a field or changes its form, so the next read would reject the state: "
+                            + ex.getMessage(),
+                    ex);
         }
     }
 
-    /** Return whether one form of a state has all values of another. */
-    public boolean includes(byte[] whole, byte[] part) {
-        return JsonTrees.includes(tree(whole), tree(part));
+    /** Return the path of a value that only the second form of a state has, if any. */
+    public @Nullable String findMissingValue(byte[] whole, byte[] part) {
+        return JsonTrees.findMissingValue(tree(whole), tree(part));
     }
 
     private JsonNode tree(byte[] bytes) {

@@ -2,25 +2,23 @@ package io.processhub.internal.json;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Compares forms of one state that releases with different fields have written. */
 final class JsonTrees {
-
-    private static final Pattern ID = Pattern.compile("id|.+(Id|ID|_id)");
 
     private JsonTrees() {
     }
@@ -35,14 +33,27 @@ final class JsonTrees {
                 .allMatch((field) -> !other.has(field.getKey()) || agree(field.getValue(), other.get(field.getKey())));
         }
         if (one.isArray() && other.isArray()) {
-            List<JsonNode> candidates = new LinkedList<>(other.values());
-            return one.size() == other.size()
-                    && one.valueStream().allMatch((element) -> removeAgreeing(candidates, element) != null);
+            return one.size() == other.size() && counterparts(one, other).stream().noneMatch(JsonNode::isMissingNode);
         }
         return one.equals(other);
     }
 
-    static @Nullable JsonNode removeAgreeing(List<JsonNode> candidates, JsonNode element) {
+    /** Return the agreeing element of another array, or a missing node, for each one. */
+    static List<JsonNode> counterparts(JsonNode array, JsonNode other) {
+        // The index avoids a search if a set has been reordered.
+        List<String> shared = new ArrayList<>(array.path(0).propertyNames());
+        Stream.concat(array.valueStream(), other.valueStream())
+            .forEach((one) -> shared.removeIf((name) -> !one.has(name) || one.path(name).isContainer()));
+        Function<JsonNode, List<JsonNode>> key = (one) -> one.isContainer()
+                ? shared.stream().map((name) -> one.path(name)).toList() : List.of(one);
+        Map<List<JsonNode>, List<JsonNode>> index = other.valueStream()
+            .collect(Collectors.groupingBy(key, Collectors.toCollection(LinkedList::new)));
+        return array.valueStream()
+            .map((one) -> removeAgreeing(index.getOrDefault(key.apply(one), List.of()), one))
+            .toList();
+    }
+
+    private static JsonNode removeAgreeing(List<JsonNode> candidates, JsonNode element) {
         for (Iterator<JsonNode> all = candidates.iterator(); all.hasNext();) {
             JsonNode candidate = all.next();
             if (agree(element, candidate)) {
@@ -50,26 +61,22 @@ final class JsonTrees {
                 return candidate;
             }
         }
-        return null;
+        return MissingNode.getInstance();
     }
 
-    /** Return whether a value has everything that another has, except for nulls. */
-    static boolean includes(JsonNode whole, JsonNode part) {
-        if (part.isObject()) {
-            return part.propertyStream().allMatch((field) -> includes(whole.path(field.getKey()), field.getValue()));
-        }
-        if (part.isArray()) {
-            return IntStream.range(0, part.size()).allMatch((i) -> includes(whole.path(i), part.path(i)));
-        }
-        return part.isNull() || part.equals(whole);
+    /** Return the path of a value other than null that only the part has, if any. */
+    static @Nullable String findMissingValue(JsonNode whole, JsonNode part) {
+        Map<String, JsonNode> others = members(whole);
+        return (!part.isContainer() && !part.isNull() && !part.equals(whole)) ? "" : findBelow(part,
+                (step, inner) -> findMissingValue(others.getOrDefault(step, MissingNode.getInstance()), inner));
     }
 
-    /** Return whether a value lacks a field that another has, at any depth. */
-    static boolean lacksField(JsonNode value, JsonNode other) {
-        Map<String, Integer> surplus = new HashMap<>();
-        countPaths(value, "", 1, surplus);
-        countPaths(other, "", -1, surplus);
-        return surplus.values().stream().anyMatch((count) -> count < 0);
+    /** Return the path of a field that a value lacks and another has, if any. */
+    static @Nullable String findMissingField(JsonNode value, JsonNode other) {
+        Map<String, Integer> surplus = new LinkedHashMap<>();
+        countPaths(value, "state", 1, surplus);
+        countPaths(other, "state", -1, surplus);
+        return surplus.keySet().stream().filter((path) -> surplus.getOrDefault(path, 0) < 0).findFirst().orElse(null);
     }
 
     /** The elements of an array share their paths, because their order may differ. */
@@ -78,60 +85,42 @@ final class JsonTrees {
             value.forEach((element) -> countPaths(element, path, weight, counts));
         }
         value.forEachEntry((name, inner) -> {
-            String below = path + '/' + name;
+            String below = path + '.' + name;
             counts.merge(below, weight, Integer::sum);
             countPaths(inner, below, weight, counts);
         });
     }
 
-    /** Return the objects within a value, beginning with the value itself. */
-    static List<JsonNode> objects(JsonNode value) {
-        List<JsonNode> objects = new ArrayList<>();
-        addObjects(value, objects);
-        return objects;
-    }
-
-    private static void addObjects(JsonNode value, List<JsonNode> objects) {
+    /** Add the objects within a value, beginning with the value itself. */
+    static void addObjects(JsonNode value, Collection<JsonNode> objects) {
         if (value.isObject()) {
             objects.add(value);
         }
         value.forEach((inner) -> addObjects(inner, objects));
     }
 
-    /**
-     * Return the nested objects by the fields that may identify them: text, and numbers
-     * that are named like an ID. Other numbers are often equal by chance.
-     */
-    static Map<Map.Entry<String, JsonNode>, List<JsonNode>> byIdentifier(JsonNode root) {
-        Map<Map.Entry<String, JsonNode>, List<JsonNode>> owners = new HashMap<>();
-        objects(root).stream()
-            .filter((object) -> object != root)
-            .forEach((object) -> object.forEachEntry((name, value) -> {
-                if (value.isString() ? !name.equals(SealedTypeIntrospector.PROPERTY)
-                        : value.isNumber() && ID.matcher(name).matches()) {
-                    owners.computeIfAbsent(Map.entry(name, value), (_) -> new ArrayList<>(1)).add(object);
-                }
-            }));
-        return owners;
+    /** Return the fields or elements of a value by their steps in a path. */
+    static Map<String, JsonNode> members(JsonNode value) {
+        Map<String, JsonNode> members = new LinkedHashMap<>();
+        value.forEachEntry((name, inner) -> members.put("." + name, inner));
+        if (value.isArray()) {
+            value.forEach((element) -> members.put("[" + members.size() + "]", element));
+        }
+        return members;
     }
 
-    static boolean hasSameType(JsonNode one, JsonNode other) {
-        return Objects.equals(one.get(SealedTypeIntrospector.PROPERTY), other.get(SealedTypeIntrospector.PROPERTY));
+    static @Nullable String findPath(JsonNode value, Predicate<JsonNode> wanted) {
+        return wanted.test(value) ? "" : findBelow(value, (_, inner) -> findPath(inner, wanted));
     }
 
-    /** Return whether two objects may have one class, which can omit empty fields. */
-    static boolean isAlike(JsonNode one, JsonNode other) {
-        long shared = one.propertyNames().stream().filter(other::has).count();
-        return hasSameType(one, other)
-                && (shared == Math.min(one.size(), other.size()) || 2 * shared >= Math.max(one.size(), other.size()));
-    }
-
-    /** Return one of each group of objects that {@link #isAlike} cannot distinguish. */
-    static Collection<JsonNode> onePerShape(Stream<JsonNode> objects) {
-        return objects.collect(Collectors.toMap(
-                (object) -> Map.entry(object.path(SealedTypeIntrospector.PROPERTY), Set.copyOf(object.propertyNames())),
-                (object) -> object, (first, _) -> first))
-            .values();
+    private static @Nullable String findBelow(JsonNode value, BiFunction<String, JsonNode, @Nullable String> search) {
+        for (Map.Entry<String, JsonNode> member : members(value).entrySet()) {
+            String path = search.apply(member.getKey(), member.getValue());
+            if (path != null) {
+                return member.getKey() + path;
+            }
+        }
+        return null;
     }
 
 }

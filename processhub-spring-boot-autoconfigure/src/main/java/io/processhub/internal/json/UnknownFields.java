@@ -1,107 +1,93 @@
 package io.processhub.internal.json;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
-import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.node.NullNode;
+
+import org.springframework.util.Assert;
 
 /**
  * The fields of a stored state that only a newer release has, and that this release
  * copies into the state that it writes. An instance serves one write.
  * <p>
- * An object is identified by its path. An element of an array has no such identity, so it
- * is identified by its content, as is an object that has moved.
+ * The fields stay at their place, and with an unchanged object that is in a collection or
+ * has moved. A nested object counts as replaced if its property {@code id} differs, or if
+ * all of its several known fields do. A write is rejected if it replaces an object that
+ * has such fields, or leaves more than one possibility for which object has them.
  */
 final class UnknownFields {
 
-    private static final String AMBIGUOUS = "they could belong to any of several equal objects";
+    private static final String ID = "id";
+
+    private final JsonNode stored;
+
+    private final JsonNode known;
 
     private final Set<String> names;
+
+    private final StateTrees trees;
 
     /** The unknown fields of each object in the known form. */
     private final IdentityHashMap<JsonNode, Map<String, JsonNode>> fields = new IdentityHashMap<>();
 
-    /** The parts of the known form that the next state does not have at their paths. */
+    private final List<Match> matches = new ArrayList<>();
+
+    /** The objects of the known form that are no longer at their places. */
     private final List<JsonNode> removed = new ArrayList<>();
 
-    /** The parts of the next state that the known form does not have at their paths. */
+    /** The removed objects whose places other objects have taken. */
+    private final Set<JsonNode> replaced = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The objects of the next state that are new at their places, outermost first. */
     private final List<JsonNode> added = new ArrayList<>();
 
     /**
-     * The objects of the next state whose counterparts in the known form have been found.
-     */
-    private final IdentityHashMap<JsonNode, JsonNode> counterparts = new IdentityHashMap<>();
-
-    /**
-     * The objects that another seems to have replaced, but that may have changed into it.
-     */
-    private final IdentityHashMap<JsonNode, JsonNode> predecessors = new IdentityHashMap<>();
-
-    /** Applied last, because the objects are compared until then. */
-    private final List<Runnable> copies = new ArrayList<>();
-
-    /** The objects of the known form that have changed or left their places. */
-    private final Map<JsonNode, List<JsonNode>> departed = new LinkedHashMap<>();
-
-    /** The objects of the next state that have changed or are new at their places. */
-    private final Map<JsonNode, List<JsonNode>> arrived = new LinkedHashMap<>();
-
-    /** All objects of the known form, by content. */
-    private final Map<JsonNode, List<JsonNode>> byContent = new LinkedHashMap<>();
-
-    /** The different unknown fields among the objects of one content. */
-    private final Map<JsonNode, Set<List<Map<String, JsonNode>>>> variants = new HashMap<>();
-
-    private final Set<JsonNode> unambiguous = new HashSet<>();
-
-    private final Set<String> typeProperties;
-
-    private final JsonNode known;
-
-    /**
      * Find the unknown fields.
-     * @param known the stored state as this release would write it
+     * @param known the stored state as {@code trees} has written it
      * @param names the names that the deserializer has skipped
-     * @param typeProperties the names that the application has given to type identifiers
      * @throws IllegalStateException if a value cannot be kept
      */
-    UnknownFields(JsonNode stored, JsonNode known, Set<String> names, Set<String> typeProperties) {
-        this.typeProperties = typeProperties;
-        this.names = names;
+    UnknownFields(JsonNode stored, JsonNode known, Set<String> names, StateTrees trees) {
+        this.stored = stored;
         this.known = known;
+        this.names = names;
+        this.trees = trees;
         collect(stored, known);
-        if (this.fields.keySet().stream().anyMatch(this::hasValues) && JsonTrees.lacksField(stored, known)) {
-            throw new IllegalStateException("it also lacks a field, so one may have been renamed or moved");
-        }
+        String missing = valuesWithin(known).isEmpty() ? null : JsonTrees.findMissingField(stored, known);
+        Assert.state(missing == null, () -> "it also lacks " + missing + ", so one may have been renamed or moved");
     }
 
-    private void collect(JsonNode stored, @Nullable JsonNode known) {
+    private void collect(JsonNode stored, JsonNode known) {
         if (this.names.stream().allMatch((name) -> stored.findValue(name) == null)) {
             return;
         }
-        if (known == null || known.getNodeType() != stored.getNodeType()) {
+        if (known.getNodeType() != stored.getNodeType()) {
             if (this.names.stream()
                 .flatMap((name) -> stored.findValues(name).stream())
                 .anyMatch(UnknownFields::isSet)) {
-                throw new IllegalStateException("this release writes the enclosing value in another form");
+                throw new IllegalStateException("this release writes state"
+                        + JsonTrees.findPath(this.stored, (node) -> node == stored) + " in another form");
             }
         }
         else if (stored.isArray()) {
-            List<JsonNode> candidates = new LinkedList<>(known.values());
-            stored.forEach((element) -> collect(element, JsonTrees.removeAgreeing(candidates, element)));
+            Iterator<JsonNode> counterparts = JsonTrees.counterparts(stored, known).iterator();
+            stored.forEach((element) -> collect(element, counterparts.next()));
         }
         else {
             Map<String, JsonNode> own = new LinkedHashMap<>();
@@ -110,7 +96,7 @@ final class UnknownFields {
                     own.put(name, value);
                 }
                 else {
-                    collect(value, known.get(name));
+                    collect(value, known.path(name));
                 }
             });
             // A null may belong to a field that was renamed, and is then dropped.
@@ -127,231 +113,151 @@ final class UnknownFields {
 
     /**
      * Add the fields to the next state. Those of a deleted object are deleted with it.
-     * @throws IllegalStateException if the object that should have a value is ambiguous
+     * @throws IllegalStateException if the write must be rejected
      */
     void copyTo(JsonNode next) {
-        addChanged(this.known, next, this.departed);
-        addChanged(next, this.known, this.arrived);
-        addChanged(this.known, MissingNode.getInstance(), this.byContent);
         match(this.known, next);
-        Map<JsonNode, List<JsonNode>> candidates = this.added.stream()
-            .flatMap((part) -> JsonTrees.objects(part).stream())
-            .collect(Collectors.groupingBy((object) -> object, Collectors.toCollection(LinkedList::new)));
-        List<JsonNode> lost = new ArrayList<>();
-        for (int i = 0; i < this.removed.size(); i++) {
-            relocate(this.removed.get(i), candidates, lost);
-        }
-        Collection<JsonNode> unmatched = JsonTrees.onePerShape(candidates.values()
-            .stream()
-            .flatMap(List::stream)
-            .filter((object) -> !this.counterparts.containsKey(object)));
-        for (JsonNode object : lost) {
-            if (unmatched.stream().anyMatch((other) -> JsonTrees.isAlike(object, other))) {
-                throw new IllegalStateException("an element or object that has them was changed or replaced");
-            }
-            // The object may have replaced an equal one, which then seems unchanged.
-            if (this.byContent.getOrDefault(object, List.of()).size() > this.departed.getOrDefault(object, List.of())
-                .size() && variantsOf(object).size() > 1) {
-                throw new IllegalStateException(AMBIGUOUS);
-            }
-        }
-        requireCertainReplacements();
-        requireIdentifiersInPlace(next);
-        requireSameIds(next);
-        this.copies.forEach(Runnable::run);
-    }
-
-    /** An object has certainly been replaced only if it has moved elsewhere itself. */
-    private void requireCertainReplacements() {
-        Set<JsonNode> survivors = Collections.newSetFromMap(new IdentityHashMap<>());
-        survivors.addAll(this.counterparts.values());
-        this.predecessors.forEach((after, before) -> {
-            JsonNode source = this.counterparts.get(after);
-            if (source != null && !survivors.contains(before) && !valuesOf(source).equals(valuesOf(before))) {
-                throw new IllegalStateException("a change could also be a move");
-            }
-        });
-    }
-
-    /**
-     * Reject a write in which an object seems to have both moved and changed: a value
-     * that only it had now belongs to a similar object, which would get other unknown
-     * fields.
-     */
-    private void requireIdentifiersInPlace(JsonNode next) {
-        Map<Map.Entry<String, JsonNode>, List<JsonNode>> nextOwners = JsonTrees.byIdentifier(next);
-        Set<JsonNode> withSameId = Collections.newSetFromMap(new IdentityHashMap<>());
-        this.counterparts.forEach((after, before) -> {
-            if (before.hasNonNull("id") && hasSameId(before, after)) {
-                withSameId.add(before);
-            }
-        });
-        JsonTrees.byIdentifier(this.known).forEach((identifier, owners) -> {
-            JsonNode owner = owners.getFirst();
-            List<JsonNode> heirs = nextOwners.getOrDefault(identifier, List.of());
-            if (owners.size() == 1 && heirs.stream().noneMatch((heir) -> this.counterparts.get(heir) == owner)
-                    && heirs.stream()
-                        .anyMatch((heir) -> JsonTrees.isAlike(owner, heir)
-                                && (!withSameId.contains(owner) || hasSameId(owner, heir))
-                                && !valuesOf(owner).equals(valuesOf(this.counterparts.getOrDefault(heir, heir))))) {
-                throw new IllegalStateException("an object seems to have been both moved and changed");
-            }
-        });
-    }
-
-    /**
-     * A nested object with another ID is probably another object, which must not inherit
-     * any fields. If only its ID has changed, it must not lose them either.
-     */
-    private void requireSameIds(JsonNode next) {
-        this.counterparts.forEach((after, before) -> {
-            if (after != next && before.hasNonNull("id") && after.hasNonNull("id") && !hasSameId(before, after)
-                    && JsonTrees.objects(after)
-                        .stream()
-                        .anyMatch((object) -> !this.byContent.containsKey(object)
-                                && hasValues(this.counterparts.getOrDefault(object, object)))) {
-                throw new IllegalStateException("they would move to an object with another id");
-            }
-        });
-    }
-
-    /** Add the objects of a part that the other part does not have at the same place. */
-    private static void addChanged(JsonNode part, JsonNode other, Map<JsonNode, List<JsonNode>> changed) {
-        if (part.isObject() && !part.equals(other)) {
-            changed.computeIfAbsent(part, (_) -> new ArrayList<>()).add(part);
-            part.forEachEntry((name, value) -> addChanged(value, other.path(name), changed));
-        }
-        else if (part.isArray()) {
-            Map<JsonNode, Integer> others = new HashMap<>();
-            if (other.isArray()) {
-                other.forEach((element) -> others.merge(element, 1, Integer::sum));
-            }
-            for (JsonNode element : part) {
-                if (others.merge(element, -1, Integer::sum) < 0) {
-                    addChanged(element, MissingNode.getInstance(), changed);
-                }
-            }
-        }
-    }
-
-    /** Return whether an object may have moved away, or another one to its place. */
-    private boolean isDisplaced(JsonNode before, JsonNode after) {
-        return !before.equals(after)
-                && (!before.isEmpty() && this.arrived.containsKey(before) || variantsOf(after).stream()
-                    .filter((other) -> !after.isEmpty() || !other.getFirst().isEmpty())
-                    .anyMatch((other) -> !other.equals(allFieldsOf(before))));
-    }
-
-    private Set<List<Map<String, JsonNode>>> variantsOf(JsonNode content) {
-        return this.variants.computeIfAbsent(content,
-                (_) -> this.byContent.getOrDefault(content, List.of())
-                    .stream()
-                    .map(this::allFieldsOf)
-                    .collect(Collectors.toSet()));
+        Map<Integer, List<JsonNode>> departed = byContent(this.removed.stream());
+        Map<Integer, List<JsonNode>> arrived = byContent(this.added.stream());
+        ToIntFunction<JsonNode> surplus = (object) -> equalTo(object, arrived).size()
+                - equalTo(object, departed).size();
+        rejectReplacements(surplus);
+        matchMoves(surplus);
+        this.matches.forEach((one) -> fieldsOf(one.before()).forEach(one.after().asObject()::putIfAbsent));
     }
 
     private void match(JsonNode before, JsonNode after) {
-        if (before.isObject() && after.isObject() && JsonTrees.hasSameType(before, after)
-                && !isDisplaced(before, after)) {
-            // The name may also be an ordinary field of another class, so the values
-            // cannot be deleted as those of a sealed subtype are.
-            if (hasValues(before)
-                    && this.typeProperties.stream().anyMatch((name) -> !before.path(name).equals(after.path(name)))) {
-                throw new IllegalStateException("they would move to another class");
-            }
-            this.counterparts.put(after, before);
-            Map<String, JsonNode> own = fieldsOf(before);
-            this.copies.add(() -> own.forEach(((ObjectNode) after)::putIfAbsent));
-            before.forEachEntry((name, value) -> match(value, after.path(name)));
-            after.propertyStream()
-                .filter((field) -> !before.has(field.getKey()))
-                .forEach((field) -> this.added.add(field.getValue()));
-        }
-        else if (before.isArray() && after.isArray()) {
+        boolean objects = before.isObject() && after.isObject()
+                && before.path(SealedTypeIntrospector.PROPERTY).equals(after.path(SealedTypeIntrospector.PROPERTY));
+        if (before.isArray() && after.isArray()) {
             matchElements(before, after);
         }
+        else if (objects && !isReplaced(before, after)) {
+            this.matches.add(new Match(before, after));
+            namesOf(before, after).forEach((name) -> match(before.path(name), after.path(name)));
+        }
         else {
-            addPredecessors(before, after);
-            this.removed.add(before);
-            this.added.add(after);
+            JsonTrees.addObjects(before, this.removed);
+            JsonTrees.addObjects(after, this.added);
+            if (objects) {
+                this.replaced.add(before);
+            }
         }
     }
 
-    private void addPredecessors(JsonNode before, JsonNode after) {
-        if (before.isObject() && after.isObject() && JsonTrees.isAlike(before, after) && hasSameId(before, after)) {
-            this.predecessors.put(after, before);
-            before.forEachEntry((name, value) -> addPredecessors(value, after.path(name)));
-        }
-    }
-
-    private static boolean hasSameId(JsonNode one, JsonNode other) {
-        return one.path("id").equals(other.path("id"));
+    private boolean isReplaced(JsonNode before, JsonNode after) {
+        List<String> own = namesOf(before, after).filter((name) -> this.trees.isField(before, name)).toList();
+        boolean differs = idOf(before).isPresent() ? !idOf(before).equals(idOf(after))
+                : own.size() > 1 && own.stream().noneMatch((name) -> areEqual(before.path(name), after.path(name)));
+        return differs && before != this.known || this.trees.classOf(before) != this.trees.classOf(after);
     }
 
     private void matchElements(JsonNode before, JsonNode after) {
-        Map<JsonNode, List<JsonNode>> unmatched = new LinkedHashMap<>();
-        after.forEach((element) -> unmatched.computeIfAbsent(element, (_) -> new ArrayList<>()).add(element));
-        Map<JsonNode, JsonNode> firstOfEqual = new LinkedHashMap<>();
-        for (JsonNode element : before) {
-            JsonNode first = firstOfEqual.putIfAbsent(element, element);
-            List<JsonNode> equal = unmatched.get(element);
-            if (equal != null && !equal.isEmpty()) {
-                match(element, equal.removeFirst());
+        Map<Integer, List<JsonNode>> next = byContent(after.valueStream());
+        byContent(before.valueStream()).forEach((content, sources) -> {
+            List<JsonNode> targets = Objects.requireNonNullElse(next.remove(content), List.of());
+            reject(!targets.isEmpty() && targets.size() < sources.size() && variants(sources).size() > 1, before,
+                    "has lost one of several elements that differ only in them");
+            for (int i = 0; i < Math.max(sources.size(), targets.size()); i++) {
+                match((i < sources.size()) ? sources.get(i) : MissingNode.getInstance(),
+                        (i < targets.size()) ? targets.get(i) : MissingNode.getInstance());
             }
-            else if (equal != null && first != null && !allFieldsOf(first).equals(allFieldsOf(element))) {
-                throw new IllegalStateException("one of several elements that differ only in them was removed");
-            }
-            else {
-                this.removed.add(element);
-            }
-        }
-        unmatched.values().forEach(this.added::addAll);
+        });
+        next.values().forEach((targets) -> targets.forEach((one) -> JsonTrees.addObjects(one, this.added)));
     }
 
-    /** Find the objects of a removed part among those that were added elsewhere. */
-    private void relocate(JsonNode part, Map<JsonNode, List<JsonNode>> candidates, List<JsonNode> lost) {
-        if (!fieldsOf(part).isEmpty()) {
-            for (List<JsonNode> equal = candidates.getOrDefault(part, List.of()); !equal.isEmpty();) {
-                JsonNode candidate = equal.removeFirst();
-                if (!this.counterparts.containsKey(candidate)) {
-                    requireUnambiguous(part);
-                    match(part, candidate);
-                    return;
-                }
+    /** An object that disappears while one of its class appears may have become that. */
+    private void rejectReplacements(ToIntFunction<JsonNode> surplus) {
+        Map<Class<?>, Set<Optional<Integer>>> newIds = new HashMap<>();
+        this.added.stream()
+            .filter((one) -> surplus.applyAsInt(one) > 0)
+            .forEach((one) -> newIds.computeIfAbsent(this.trees.classOf(one), (_) -> new HashSet<>()).add(idOf(one)));
+        for (JsonNode object : this.removed) {
+            if (surplus.applyAsInt(object) < 0 && !valuesWithin(object).isEmpty()) {
+                boolean own = fieldsOf(object).values().stream().anyMatch(UnknownFields::isSet);
+                reject(this.replaced.contains(object) && (own || idOf(object).isPresent()), object,
+                        "was replaced by an object with another id, another class or other values in all fields");
+                Set<Optional<Integer>> ids = newIds.get(this.trees.classOf(object));
+                reject(ids != null && (own || !ids.contains(idOf(object))), object, "was changed or replaced");
             }
-            if (hasValues(part)) {
-                lost.add(part);
-            }
-        }
-        part.forEach((inner) -> relocate(inner, candidates, lost));
-    }
-
-    private void requireUnambiguous(JsonNode moved) {
-        List<JsonNode> sources = this.departed.getOrDefault(moved, List.of());
-        if (this.unambiguous.add(moved) && sources.stream().anyMatch(this::hasValues)
-                && (this.arrived.getOrDefault(moved, List.of()).size() > sources.size()
-                        || sources.stream().map(this::allFieldsOf).distinct().count() > 1)) {
-            throw new IllegalStateException(AMBIGUOUS);
         }
     }
 
-    private boolean hasValues(JsonNode object) {
-        return !valuesOf(object).isEmpty();
+    private void matchMoves(ToIntFunction<JsonNode> surplus) {
+        List<Match> changed = this.matches.stream()
+            .filter((one) -> this.trees.classOf(one.before()) != Map.class && !areEqual(one.before(), one.after()))
+            .toList();
+        Map<Integer, List<JsonNode>> origins = byContent(
+                Stream.concat(this.removed.stream(), changed.stream().map(Match::before)));
+        origins.replaceAll((_, equal) -> variants(equal));
+        for (Match one : changed) {
+            reject(equalTo(one.after(), origins).stream()
+                .anyMatch((origin) -> !valuesWithin(origin).equals(valuesWithin(one.before()))), one.before(),
+                    "has a change that could also be a move");
+        }
+        Set<JsonNode> moved = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (JsonNode object : List.copyOf(this.added)) {
+            List<JsonNode> sources = equalTo(object, origins);
+            if (!sources.isEmpty() && !moved.contains(object)) {
+                reject(sources.size() > 1
+                        || surplus.applyAsInt(object) > 0 && !valuesWithin(sources.getFirst()).isEmpty(),
+                        sources.getFirst(), "was copied, or has moved as one of several equal objects");
+                match(sources.getFirst(), object);
+                JsonTrees.addObjects(object, moved);
+            }
+        }
     }
 
-    private Set<Map.Entry<String, JsonNode>> valuesOf(JsonNode object) {
-        return fieldsOf(object).entrySet()
-            .stream()
-            .filter((field) -> isSet(field.getValue()))
-            .collect(Collectors.toSet());
+    private void reject(boolean condition, JsonNode part, String problem) {
+        Assert.state(!condition,
+                () -> "state" + JsonTrees.findPath(this.known, (node) -> node == part) + " " + problem);
+    }
+
+    private static Stream<String> namesOf(JsonNode one, JsonNode other) {
+        return Stream.concat(one.propertyNames().stream(), other.propertyNames().stream()).distinct();
+    }
+
+    private Optional<Integer> idOf(JsonNode object) {
+        return (object.hasNonNull(ID) && this.trees.isField(object, ID))
+                ? Optional.of(this.trees.contentOf(object.path(ID))) : Optional.empty();
+    }
+
+    private boolean areEqual(JsonNode one, JsonNode other) {
+        return this.trees.contentOf(one) == this.trees.contentOf(other);
+    }
+
+    private Map<Integer, List<JsonNode>> byContent(Stream<JsonNode> parts) {
+        return parts.collect(Collectors.groupingBy(this.trees::contentOf));
+    }
+
+    private List<JsonNode> equalTo(JsonNode part, Map<Integer, List<JsonNode>> groups) {
+        return groups.getOrDefault(this.trees.contentOf(part), List.of());
+    }
+
+    /** Return one of each group of equal parts that also have equal unknown values. */
+    private List<JsonNode> variants(List<JsonNode> equal) {
+        Set<Map<String, Object>> seen = new HashSet<>();
+        return equal.stream().filter((part) -> seen.add(valuesWithin(part))).toList();
+    }
+
+    /** Return the unknown values at any depth. A null never causes a rejection. */
+    private Map<String, Object> valuesWithin(JsonNode part) {
+        Map<String, Object> values = new HashMap<>(fieldsOf(part));
+        values.values().removeIf(NullNode.class::isInstance);
+        JsonTrees.members(part).forEach((step, inner) -> {
+            Map<String, Object> below = valuesWithin(inner);
+            if (!below.isEmpty()) {
+                values.put(part.isArray() ? step + this.trees.contentOf(inner) : step, below);
+            }
+        });
+        return values;
     }
 
     private Map<String, JsonNode> fieldsOf(JsonNode object) {
         return this.fields.getOrDefault(object, Map.of());
     }
 
-    private List<Map<String, JsonNode>> allFieldsOf(JsonNode part) {
-        return JsonTrees.objects(part).stream().map(this::fieldsOf).toList();
+    private record Match(JsonNode before, JsonNode after) {
     }
 
 }

@@ -1,5 +1,6 @@
 package io.processhub.internal.json;
 
+import java.io.ByteArrayOutputStream;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.net.InetAddress;
@@ -17,11 +18,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
@@ -276,6 +279,16 @@ public final class ValueJson {
     /** Serialize a state, without the check against loss. */
     byte[] bytes(@Nullable Object value, Type declared) {
         return writer(this.stored, value, declared).writeValueAsBytes(content(value, declared));
+    }
+
+    /** Serialize a state through a decorator of the generator. */
+    byte[] bytes(Object value, Type declared, UnaryOperator<JsonGenerator> decorator) {
+        ObjectWriter writer = writer(this.stored, value, declared);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try (JsonGenerator generator = decorator.apply(writer.createGenerator(out))) {
+            writer.writeValue(generator, content(value, declared));
+        }
+        return out.toByteArray();
     }
 
     /**

@@ -218,9 +218,11 @@ public final class StateCodec {
      */
     public byte[] restoreUnknownFields(ChildKey key, byte[] origin, byte[] stepwise, byte[] next, Type type) {
         byte[] bytes = keepUnknownFields(key, origin, next, type);
-        if (this.serializer instanceof JsonStateSerializer json && !json.includes(bytes, stepwise)) {
+        String path = (this.serializer instanceof JsonStateSerializer json) ? json.findMissingValue(bytes, stepwise)
+                : null;
+        if (path != null) {
             throw new ChildStateException(key, "the change was not saved: The state has fields that this release does"
-                    + " not have, and an object that has them was both moved and changed. " + REMEDY, null);
+                    + " not have, and the object with state" + path + " was both moved and changed. " + REMEDY, null);
         }
         return bytes;
     }

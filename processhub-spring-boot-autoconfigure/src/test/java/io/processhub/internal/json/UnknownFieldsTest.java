@@ -1,7 +1,9 @@
 package io.processhub.internal.json;
 
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
@@ -42,8 +44,10 @@ class UnknownFieldsTest {
             {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2},{v:3},{v:1}]} | {list:[{v:2,x:2},{v:3},{v:1,x:1}]}
             {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2}]}            | {list:[{v:2,x:2}]}
             {list:[{v:1,x:1},{v:1,x:2}]}       | {list:[{v:1},{v:1}]}      | {list:[{v:1,x:1},{v:1,x:2}]}
-            {one:{v:1,x:1}}                    | {one:{v:2},map:{a:{v:1}}} | {one:{v:2},map:{a:{v:1,x:1}}}
-            {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{a:{v:2},b:{v:1}}}   | {map:{a:{v:2,x:2},b:{v:1,x:1}}}
+            {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{a:{v:2},b:{v:2}}}   | {map:{a:{v:2,x:1},b:{v:2,x:2}}}
+            {map:{id:{v:1,x:1},b:{v:2,x:2}}}   | {map:{id:{v:3},b:{v:4}}}  | {map:{id:{v:3,x:1},b:{v:4,x:2}}}
+            {one:{v:1,x:1},list:[{v:1,x:2}]}   | {one:{v:1},list:[]}       | {one:{v:1,x:1},list:[]}
+            {list:[null,{v:1,x:1}]}            | {list:[{v:1},null,null]}  | {list:[{v:1,x:1},null,null]}
             {map:{a:{v:1,x:1},b:{v:2,x:1}}}    | {map:{a:{v:2},b:{v:2}}}   | {map:{a:{v:2,x:1},b:{v:2,x:1}}}
             {list:[{v:1,x:null}]}              | {list:[{v:2}]}            | {list:[{v:2}]}
             {shape:{@type:Circle,v:1,x:1}}     | {shape:{@type:Circle,v:2}} | {shape:{@type:Circle,v:2,x:1}}
@@ -61,12 +65,12 @@ class UnknownFieldsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {list:[{v:1,x:1}]}           | {list:[{v:2}]} | was changed or replaced
+            {list:[{v:1,x:1}]}           | {list:[{v:2}]} | state.list[0] was changed or replaced
             {list:[{v:1,x:1},{v:1,x:2}]} | {list:[{v:1}]} | differ only in them
-            {map:{a:{v:1,x:1},b:{v:2,x:2}}} | {map:{a:{v:2},b:{v:2}}} | was changed or replaced
+            {map:{a:{v:1,x:1},b:{v:2,x:2}}} | {map:{a:{v:2},b:{v:1}}} | could also be a move
             {map:{a:{v:1,x:1},b:{v:1,x:2}}} | {one:{v:1}}             | several equal objects
             {one:{v:1,x:1}}              | {list:[{v:1},{v:1}]} | several equal objects
-            {one:{v:1,x:1},list:[{v:1,x:2}]} | {one:{v:1},list:[]} | several equal objects
+            {one:{v:1,x:1}}              | {one:{v:2},map:{a:{v:1}}} | state.one was copied
             {one:{v:1,x:1},list:[{v:2,x:2}]} | {one:{v:2},list:[]} | could also be a move
             {map:{a:{v:1,x:null},b:{v:2,x:2}}} | {map:{b:{v:1}}}   | could also be a move
             {one:{x:1}}                  | {n:1}          | may have been renamed
@@ -123,10 +127,10 @@ class UnknownFieldsTest {
         String a = "{'id':'a','n':0,'x':1}";
         assertThatThrownBy(
                 () -> write("{'current':" + a + ",'done':[]}", new Tasks(new Task("b", 0), List.of(new Task("a", 1)))))
-            .hasMessageContaining("both moved and changed");
+            .hasMessageContaining("state.current was replaced");
         assertThatThrownBy(
                 () -> write("{'current':" + a + ",'done':[{'id':'b','n':0}]}", new Tasks(new Task("b", 1), List.of())))
-            .hasMessageContaining("both moved and changed");
+            .hasMessageContaining("state.current was replaced");
         assertThat(write("{'current':" + a + ",'done':[]}", new Tasks(new Task("a", 1), List.of(new Task("b", 0)))))
             .contains("{\"id\":\"a\",\"n\":1,\"x\":1}");
     }
@@ -137,22 +141,54 @@ class UnknownFieldsTest {
         assertThatThrownBy(() -> write(stored, new Slots(Map.of("a", new Slot(new Item(2))))))
             .hasMessageContaining("could also be a move");
         assertThat(write(stored, new Slots(Map.of("a", new Slot(new Item(1)))))).contains("{\"v\":1,\"x\":1}");
-        assertThat(write(stored, new Slots(Map.of("a", new Slot(new Item(2)), "b", new Slot(new Item(0))))))
-            .contains("{\"v\":2,\"x\":2}", "{\"v\":0,\"x\":1}");
+        Slots swapped = new Slots(Map.of("a", new Slot(new Item(2)), "b", new Slot(new Item(0))));
+        assertThatThrownBy(() -> write(stored, swapped)).hasMessageContaining("could also be a move");
     }
 
     @Test
-    void sharedIdDoesNotIdentifyAnObject() {
-        assertThatThrownBy(() -> write("{'all':{'a':{'id':0,'title':'first','n':0,'x':1}}}",
-                new Drafts(Map.of("a", new Draft(0, "second", 0), "b", new Draft(0, "first", 1)))))
-            .hasMessageContaining("both moved and changed");
+    void objectWhoseFieldsAllDifferIsReplaced() {
+        String card = "{'card':{'cardId':'1','holder':'Ann','pin':1234}}";
+        assertThatThrownBy(() -> write(card, new Wallet(new Card("2", "Bob")))).hasMessageContainingAll("[pin]",
+                "state.card was replaced");
+        assertThat(write(card, new Wallet(new Card("1", "Anne")))).contains("\"pin\":1234");
+        String answer = "{'answer':{'number':1,'text':'Hello','x':1}}";
+        assertThatThrownBy(() -> write(answer, new Quiz(new Answer(2, ""))))
+            .hasMessageContaining("state.answer was replaced");
+        assertThat(write(answer, new Quiz(new Answer(2, "Hello")))).contains("\"x\":1");
+        assertThat(write("{'number':1,'text':'Hello','x':1}", new Answer(2, ""))).contains("\"x\":1");
+    }
+
+    @Test
+    void typeIdIsNotAField() {
+        assertThatThrownBy(() -> write("{'pets':{'a':{'kind':'fish','v':1,'w':1,'x':1}}}",
+                new Home(Map.of("a", new Fish(2, 2)))))
+            .hasMessageContaining("state.pets.a was replaced");
+    }
+
+    @Test
+    void equalPartOfAnotherObjectDoesNotInheritFields() {
+        String stored = "{'all':[{'id':1,'tags':[],'item':{'v':0,'x':1}}]}";
+        assertThatThrownBy(() -> write(stored, new Users(List.of(new User(2, Set.of(), new Item(0))))))
+            .hasMessageContaining("state.all[0] was changed or replaced");
+        assertThat(write(stored, new Users(List.of(new User(1, Set.of(5), new Item(0)))))).contains("\"x\":1");
+    }
+
+    @Test
+    void elementIsUnchangedIfItsSetIsReordered() {
+        User user = new User(1, new LinkedHashSet<>(List.of(2, 1)), new Item(0));
+        assertThat(write("{'all':[{'id':1,'tags':[1,2],'item':{'v':0},'x':1}]}", new Users(List.of(user))))
+            .contains("\"x\":1");
     }
 
     @Test
     void anIdIdentifiesItsObject() {
         assertThat(write("{'current':{'id':'a','n':0,'x':1},'done':[{'id':'b','n':0,'x':2}]}",
-                new Tasks(new Task("b", 0), List.of())))
-            .contains("\"x\":2");
+                new Tasks(new Task("b", 0), List.of(new Task("a", 0)))))
+            .contains("{\"id\":\"b\",\"n\":0,\"x\":2}", "{\"id\":\"a\",\"n\":0,\"x\":1}");
+        assertThat(write("{'all':{'a':{'id':0,'title':'first','n':0,'x':1}}}",
+                new Drafts(Map.of("a", new Draft(0, "second", 0), "b", new Draft(0, "first", 1)))))
+            .containsOnlyOnce("\"x\"")
+            .contains("\"second\",\"n\":0,\"x\":1");
         assertThat(write("{'all':{'a':{'id':1,'status':'OPEN','x':1}}}",
                 new Tickets(Map.of("a", new Ticket(1, "SHUT"), "b", new Ticket(2, "OPEN")))))
             .containsOnlyOnce("\"x\"")
@@ -165,9 +201,9 @@ class UnknownFieldsTest {
         assertThatThrownBy(() -> write(stored, new Tickets(Map.of("a", new Ticket(2, "SHUT")))))
             .hasMessageContaining("another id");
         assertThat(write("{'id':1,'status':'OPEN','x':1}", new Ticket(2, "OPEN"))).contains("\"x\":1");
-        assertThat(write("{'all':{'a':{'id':1,'status':'OPEN','x':1},'b':{'id':2,'status':'OPEN','x':1}}}",
+        assertThatThrownBy(() -> write("{'all':{'a':{'id':1,'status':'OPEN','x':1},'b':{'id':2,'status':'OPEN','x':1}}}",
                 new Tickets(Map.of("a", new Ticket(2, "OPEN")))))
-            .contains("{\"id\":2,\"status\":\"OPEN\",\"x\":1}");
+            .hasMessageContaining("state.all.a was replaced");
     }
 
     @Test
@@ -248,6 +284,24 @@ class UnknownFieldsTest {
     record Sparse(int n, @Nullable String note) {
     }
 
+    record Card(String cardId, String holder) {
+    }
+
+    record Wallet(Card card) {
+    }
+
+    record Answer(int number, String text) {
+    }
+
+    record Quiz(Answer answer) {
+    }
+
+    record User(int id, Set<Integer> tags, Item item) {
+    }
+
+    record Users(List<User> all) {
+    }
+
     record Task(String id, int n) {
     }
 
@@ -287,6 +341,7 @@ class UnknownFieldsTest {
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
     @JsonSubTypes({ @JsonSubTypes.Type(value = Cat.class, name = "cat"),
+            @JsonSubTypes.Type(value = Fish.class, name = "fish"),
             @JsonSubTypes.Type(value = Dog.class, name = "dog") })
     interface Pet {
 
@@ -296,6 +351,9 @@ class UnknownFieldsTest {
     }
 
     record Dog(int v) implements Pet {
+    }
+
+    record Fish(int v, int w) implements Pet {
     }
 
     record Basket(@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind") @JsonSubTypes( {

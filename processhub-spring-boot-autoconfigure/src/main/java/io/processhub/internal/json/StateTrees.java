@@ -1,0 +1,88 @@
+package io.processhub.internal.json;
+
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.core.type.WritableTypeId;
+import tools.jackson.core.util.JsonGeneratorDelegate;
+import tools.jackson.databind.JsonNode;
+
+/** Writes states as trees, and records the classes, which their JSON does not show. */
+final class StateTrees {
+
+    private final IdentityHashMap<JsonNode, Class<?>> classes = new IdentityHashMap<>();
+
+    private final Map<Class<?>, String> typeProperties = new HashMap<>();
+
+    private final IdentityHashMap<JsonNode, Integer> contents = new IdentityHashMap<>();
+
+    private final Map<Object, Integer> numbers = new HashMap<>();
+
+    JsonNode write(Object state, Type type, ValueJson json) {
+        Map<JsonPointer, Class<?>> written = new HashMap<>();
+        byte[] bytes = json.bytes(state, type, (generator) -> new JsonGeneratorDelegate(generator) {
+
+            @Override
+            public JsonGenerator writeStartObject(@Nullable Object value) {
+                super.writeStartObject(value);
+                return started((value == null) ? Object.class : (value instanceof Map) ? Map.class : value.getClass());
+            }
+
+            @Override
+            public JsonGenerator writeStartArray(@Nullable Object value, int size) {
+                super.writeStartArray(value, size);
+                return (value instanceof Set) ? started(Set.class) : this;
+            }
+
+            @Override
+            public WritableTypeId writeTypePrefix(WritableTypeId id) {
+                if (id.forValue != null && id.asProperty != null) {
+                    StateTrees.this.typeProperties.put(id.forValue.getClass(), id.asProperty);
+                }
+                return super.writeTypePrefix(id);
+            }
+
+            private JsonGenerator started(Class<?> source) {
+                written.put(streamWriteContext().pathAsPointer(), source);
+                return this;
+            }
+
+        });
+        JsonNode tree = json.exactTree(StateVersions.of(type).stamp(bytes));
+        written.forEach((path, source) -> this.classes.put(tree.at(path), source));
+        return tree;
+    }
+
+    Class<?> classOf(JsonNode node) {
+        return this.classes.getOrDefault(node, Object.class);
+    }
+
+    /** Return whether a name is a field, as opposed to a map key or a type ID. */
+    boolean isField(JsonNode object, String name) {
+        return classOf(object) != Map.class && !name.equals(this.typeProperties.get(classOf(object)));
+    }
+
+    /** Return a number that only equal values share, whatever the order of their sets. */
+    int contentOf(JsonNode node) {
+        Integer content = this.contents.get(node);
+        if (content == null) {
+            Stream<String> parts = node.isArray() ? node.valueStream().map((one) -> String.valueOf(contentOf(one)))
+                    : node.propertyStream().map((field) -> field.getKey() + "=" + contentOf(field.getValue()));
+            boolean ordered = node.isArray() && classOf(node) != Set.class;
+            Object key = node.isContainer() ? List.of(classOf(node), (ordered ? parts : parts.sorted()).toList())
+                    : node;
+            content = this.numbers.computeIfAbsent(key, (_) -> this.numbers.size());
+            this.contents.put(node, content);
+        }
+        return content;
+    }
+
+}
