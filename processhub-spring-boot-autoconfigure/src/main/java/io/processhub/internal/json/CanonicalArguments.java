@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -31,13 +32,20 @@ public final class CanonicalArguments {
     /** Return the text for arguments of the given types. */
     public static String canonical(JsonNode args, Type[] types) {
         return IntStream.range(0, Math.min(types.length, args.size()))
-            .mapToObj((i) -> canonical(args.get(i),
-                    args.get(i).isContainer() && UNORDERED.get(ResolvableType.forType(types[i]))))
+            .mapToObj((i) -> canonical(args.get(i), ignoresOrder(args.get(i), types[i])))
             .toList()
             .toString();
     }
 
+    static boolean ignoresOrder(JsonNode argument, Type type) {
+        return argument.isContainer() && UNORDERED.get(ResolvableType.forType(type));
+    }
+
     static String canonical(JsonNode node, boolean unordered) {
+        return canonical(node, (_) -> unordered);
+    }
+
+    static String canonical(JsonNode node, Predicate<JsonNode> unordered) {
         if (node.isObject()) {
             return node.propertyStream()
                 .filter((property) -> !property.getValue().isNull())
@@ -48,14 +56,14 @@ public final class CanonicalArguments {
         }
         if (node.isArray()) {
             Stream<String> elements = node.valueStream().map((element) -> canonical(element, unordered));
-            return (unordered ? elements.sorted() : elements).toList().toString();
+            return (unordered.test(node) ? elements.sorted() : elements).toList().toString();
         }
         return node.isNumber() ? node.decimalValue().stripTrailingZeros().toString() : node.toString();
     }
 
     /**
      * JSON does not show which arrays are sets, so all arrays of such an argument count
-     * as unordered.
+     * as unordered. {@link ListOrder} compares its lists.
      */
     private static boolean mayContainSet(ResolvableType type, Set<String> seen) {
         Class<?> raw = type.toClass();

@@ -431,6 +431,10 @@ public final class ValueJson {
                     .anyMatch((method) -> method.isAnnotationPresent(JsonAnyGetter.class));
     }
 
+    DeserializationContext deserializationContext() {
+        return this.stored._deserializationContext();
+    }
+
     LossCheck check() {
         return this.check;
     }

@@ -1,6 +1,9 @@
 package io.processhub.internal.mailbox;
 
+import java.nio.charset.StandardCharsets;
+
 import io.processhub.ChildCallException.Reason;
+import io.processhub.internal.json.ListOrder;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.protocol.CallMessage;
@@ -18,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * result for the caller. It holds no reference to the arguments of a direct call, so that
  * they can be garbage collected.
  *
- * @param keyed whether the result is stored with an idempotency key
+ * @param order what is stored with the result, or null without an idempotency key
  * @param expectsDeclared whether the caller receives business exceptions as they are
  */
 record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.@Nullable Target target, ValueJson json,
-        boolean keyed, boolean expectsDeclared, @Nullable MessageAttempt message) {
+        @Nullable ListOrder order, boolean expectsDeclared, @Nullable MessageAttempt message) {
 
     /** Begins the description of a failure that has left a commit. */
     private static final String AFTER_COMMIT = "the call failed after a commit: ";
@@ -37,13 +40,14 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
     byte @Nullable [] encode(CallResult result) {
         boolean stopped = result instanceof CallResult.Failed failed
                 && failed.failure().reason() == Reason.CHILD_STOPPED;
-        return (this.keyed && !stopped) ? ReplyGate.encode(result, this.json) : null;
+        return (this.order != null && !stopped)
+                ? this.order.appendTo(ReplyGate.encode(result, this.json)).getBytes(StandardCharsets.UTF_8) : null;
     }
 
     /** Return whether ending the call may wait for the store. */
     boolean mayWait() {
         ChildState state = this.unit.child().state();
-        return this.keyed || this.message != null || this.unit.transaction().isDeleting()
+        return this.order != null || this.message != null || this.unit.transaction().isDeleting()
                 || state != null && state.isPending();
     }
 

@@ -10,6 +10,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.ChildStateException;
 import io.processhub.IdempotencyConflictException;
 import io.processhub.internal.json.CanonicalArguments;
+import io.processhub.internal.json.ListOrder;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.protocol.CallMessage;
 import io.processhub.internal.runtime.TextDigest;
@@ -25,6 +26,7 @@ import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.DeclaredExceptions;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Delays each reply of a child until the store has confirmed the child's saved changes. A
@@ -124,15 +126,18 @@ public final class ReplyGate {
             call.fail(Reason.OVERLOADED, "The call was rejected and not executed. " + rejection);
             return null;
         }
+        Fingerprint arguments = (message == null && key != null && current instanceof TransactionalState)
+                ? Fingerprint.of(call.args(), methods.find(call.method())) : Fingerprint.NONE;
         Trigger trigger = (message != null) ? admit(current, message)
-                : (key != null) ? admit(current, key, call, methods) : null;
+                : (key != null) ? admit(current, key, call, methods, arguments) : null;
         if (trigger == null && (message != null || key != null)) {
             return null;
         }
         UnitOfWork unit = (target == null) ? UnitOfWork.begin(current, call.method())
                 : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
-        CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(), key != null,
-                call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY), message);
+        CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(),
+                (key != null) ? arguments.order() : null, call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY),
+                message);
         if (this.pipelined) {
             unit.pipeline(nextCall);
         }
@@ -155,7 +160,8 @@ public final class ReplyGate {
         return null;
     }
 
-    private @Nullable Trigger admit(StateBinding current, IdempotencyKey key, Invocation call, ChildMethods methods) {
+    private @Nullable Trigger admit(StateBinding current, IdempotencyKey key, Invocation call, ChildMethods methods,
+            Fingerprint arguments) {
         ChildState state = current.state();
         boolean transactional = current instanceof TransactionalState;
         if (state == null) {
@@ -166,8 +172,7 @@ public final class ReplyGate {
         }
         Instant now = this.clock.instant();
         StateEnvelope.Receipt receipt = new StateEnvelope.Receipt(key.sentAt(), now.toEpochMilli(), null,
-                key.identity(methods.stableName(call.method())),
-                transactional ? fingerprint(call.args(), methods.find(call.method())) : 0);
+                key.identity(methods.stableName(call.method())), arguments.hash());
         Admission admission;
         try {
             admission = state.keys()
@@ -178,7 +183,7 @@ public final class ReplyGate {
                     "the call was not executed: " + ex.getMessage()));
             return null;
         }
-        switch (admission) {
+        switch (arguments.checkOrder(admission)) {
             case Admission.Execute execute -> {
                 return new Trigger.Key(execute);
             }
@@ -195,21 +200,13 @@ public final class ReplyGate {
         return null;
     }
 
-    /** Return a hash of a method's arguments, which is never 0. */
-    private static long fingerprint(IncomingArguments args, ChildMethods.@Nullable Target target) {
-        return TextDigest
-            .of((target != null) ? CanonicalArguments.canonical(args.json().tree(args.text()), target.types()) : "")
-            .getMostSignificantBits() | 1;
-    }
-
-    static byte[] encode(CallResult result, ValueJson json) {
+    static String encode(CallResult result, ValueJson json) {
         return switch (result) {
             case CallResult.Shared shared -> encode(CallResult.written(shared.value(), Object.class, json), json);
-            case CallResult.Serialized written -> ("=" + written.json()).getBytes(StandardCharsets.UTF_8);
+            case CallResult.Serialized written -> "=" + written.json();
             case CallResult.Failed(CallMessage.Failure failure) ->
-                ("!" + json.write(new @Nullable String[] { failure.reason().name(), failure.text(), failure.thrown(),
-                        failure.exception(), failure.afterCommit() ? "committed" : null }, String[].class))
-                    .getBytes(StandardCharsets.UTF_8);
+                "!" + json.write(new @Nullable String[] { failure.reason().name(), failure.text(), failure.thrown(),
+                        failure.exception(), failure.afterCommit() ? "committed" : null }, String[].class);
         };
     }
 
@@ -220,6 +217,36 @@ public final class ReplyGate {
                     false, parts.length > 4 && parts[4] != null));
         }
         return new CallResult.Serialized(text);
+    }
+
+    /**
+     * What an idempotency key is bound to.
+     *
+     * @param hash a hash of the arguments, or 0 if they are not compared
+     */
+    private record Fingerprint(long hash, ListOrder order) {
+
+        static final Fingerprint NONE = new Fingerprint(0, ListOrder.NONE);
+
+        static Fingerprint of(IncomingArguments args, ChildMethods.@Nullable Target target) {
+            if (target == null) {
+                return new Fingerprint(digest(""), ListOrder.NONE);
+            }
+            JsonNode tree = args.json().tree(args.text());
+            return new Fingerprint(digest(CanonicalArguments.canonical(tree, target.types())),
+                    ListOrder.of(tree, target.types(), args.json()));
+        }
+
+        private static long digest(String text) {
+            return TextDigest.of(text).getMostSignificantBits() | 1;
+        }
+
+        Admission checkOrder(Admission admission) {
+            boolean reordered = admission instanceof Admission.Replay replay
+                    && this.order.conflictsWith(new String(replay.reply(), StandardCharsets.UTF_8));
+            return reordered ? new Admission.Conflict() : admission;
+        }
+
     }
 
 }

@@ -17,9 +17,41 @@ class CanonicalArgumentsTest {
     record Basket(Set<String> items, BigDecimal price) {
     }
 
+    record Trip(List<Integer> stops, Set<Integer> tags) {
+    }
+
+    record NewerTrip(List<Integer> stops, List<Integer> tags) {
+    }
+
+    private static ListOrder order(String json, Type type) {
+        return ListOrder.of(ValueJson.PLAIN.tree("[" + json.replace('\'', '"') + "]"), new Type[] { type },
+                ValueJson.PLAIN);
+    }
+
     private static String text(String json, Type type) {
         return CanonicalArguments.canonical(ValueJson.PLAIN.tree("[" + json.replace('\'', '"') + "]"),
                 new Type[] { type });
+    }
+
+    @Test
+    void keysAreSharedWithEarlierReleases() {
+        String trip = "{'stops':[2,1],'tags':[4,3]}";
+        assertThat(text(trip, Trip.class)).isEqualTo("[{4 tags=[3, 4],5 stops=[1, 2]}]");
+        ListOrder order = order(trip, Trip.class);
+        assertThat(order.conflictsWith("7")).isFalse();
+        for (String reply : List.of("7", "null", "\"a \"", "[\"a\",null]")) {
+            assertThat(order.appendTo(reply)).isNotEqualTo(reply);
+            assertThat(ValueJson.PLAIN.read(order.appendTo(reply), Object.class))
+                .isEqualTo(ValueJson.PLAIN.read(reply, Object.class));
+        }
+    }
+
+    @Test
+    void retryMatchesInAVersionThatDeclaresOtherLists() {
+        String stored = order("{'stops':[2,1],'tags':[4,3]}", Trip.class).appendTo("7");
+        assertThat(order("{'stops':[2,1],'tags':[4,3]}", NewerTrip.class).conflictsWith(stored)).isFalse();
+        assertThat(order("{'tags':[3,4],'stops':[2,1],'added':null}", Trip.class).conflictsWith(stored)).isFalse();
+        assertThat(order("{'stops':[1,2],'tags':[4,3]}", Trip.class).conflictsWith(stored)).isTrue();
     }
 
     @Test
