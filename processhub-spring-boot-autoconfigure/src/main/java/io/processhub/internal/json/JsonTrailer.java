@@ -7,6 +7,9 @@ package io.processhub.internal.json;
  */
 enum JsonTrailer {
 
+    /** The type ID of an enum constant whose text does not identify its enum. */
+    ENUM_TYPE('\n'),
+
     /** The {@link ListOrder} of the call that a stored reply belongs to. */
     LIST_ORDER('\r');
 

@@ -101,6 +101,13 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
         return needsTypeId(type) && !(constant.name().equals(text) && ofConstant(type, text) != null);
     }
 
+    /** Return whether a sealed supertype would not find a constant's enum by its text. */
+    static boolean isAmbiguous(Enum<?> constant, String text) {
+        return DeclaredTypes.interfaces(constant.getDeclaringClass())
+            .stream()
+            .anyMatch((type) -> needsTypeId(type) && ofConstant(type, text) != constant.getDeclaringClass());
+    }
+
     /**
      * Return the enum among a sealed type's subtypes that has a constant with this name,
      * or else with this JSON text, or {@code null} unless exactly one enum does.
@@ -170,7 +177,7 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
                 ? new GenericSubtypes() : null;
     }
 
-    private static boolean needsTypeId(Class<?> type) {
+    static boolean needsTypeId(Class<?> type) {
         return type.isSealed() && Modifier.isAbstract(type.getModifiers()) && !type.isEnum()
                 && !type.getName().startsWith("java.")
                 && Stream

@@ -223,6 +223,43 @@ public final class ValueJson {
     }
 
     /**
+     * Serialize a reply, which the caller may read as another type.
+     * @throws JacksonException if it cannot be serialized, or would lose data
+     */
+    public String writeReply(@Nullable Object value, Type declared) {
+        String json = write(value, declared);
+        return (value instanceof Enum<?> constant) ? appendEnumType(json, constant, tree(json)) : json;
+    }
+
+    /**
+     * Deserialize the result of {@link #writeReply}.
+     * @throws JacksonException if the JSON does not match the type
+     */
+    public @Nullable Object readReply(String json, Type type) {
+        String id = enumType(json, type);
+        return read((id != null) ? "[" + id + "," + json + "]" : json, type);
+    }
+
+    /**
+     * A reader that declares a sealed type needs the type ID, but one that declares the
+     * enum, a string or an object needs the plain text.
+     */
+    private static String appendEnumType(String json, Enum<?> constant, JsonNode written) {
+        if (written.isContainer() || !SealedTypeIntrospector.isAmbiguous(constant, written.asString(""))) {
+            return json;
+        }
+        return JsonTrailer.ENUM_TYPE.append(json,
+                SealedTypeIntrospector.id(constant.getDeclaringClass()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Return the appended type ID as JSON, if there is one and the type needs it. */
+    private @Nullable String enumType(String json, Type type) {
+        byte[] id = JsonTrailer.ENUM_TYPE.read(json);
+        return (id.length > 0 && SealedTypeIntrospector.needsTypeId(type(type).getRawClass()))
+                ? this.mapper.writeValueAsString(new String(id, StandardCharsets.UTF_8)) : null;
+    }
+
+    /**
      * Serialize a value of the given declared type.
      * @throws JacksonException if it cannot be serialized, or would lose data
      */
@@ -331,7 +368,10 @@ public final class ValueJson {
      * @throws JacksonException if a value cannot be serialized
      */
     public String writeAll(@Nullable Object[] values, Type[] declared) {
-        return writeAll(values, declared, this::writeArgument);
+        String json = writeAll(values, declared, this::writeArgument);
+        // Only the receiver of tell or ask knows the type of its message.
+        return (values.length == 1 && declared[0] == Object.class && values[0] instanceof Enum<?> constant)
+                ? appendEnumType(json, constant, tree(json).path(0)) : json;
     }
 
     /**
@@ -459,6 +499,10 @@ public final class ValueJson {
      * @throws JacksonException if an element does not match its type
      */
     public @Nullable Object[] readAll(String json, Type[] types, boolean storedMessage) {
+        String id = (types.length == 1) ? enumType(json, types[0]) : null;
+        if (id != null) {
+            return readAll("[[" + id + "," + tree(json).path(0) + "]]", types, storedMessage);
+        }
         boolean whole = storedMessage || json.endsWith(WHOLE);
         @Nullable Object[] values = new @Nullable Object[types.length];
         try (JsonParser parser = this.mapper.createParser(json)) {

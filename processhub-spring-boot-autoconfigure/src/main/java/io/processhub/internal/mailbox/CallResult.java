@@ -25,7 +25,7 @@ public sealed interface CallResult {
      */
     static CallResult written(@Nullable Object value, Type declared, ValueJson json) {
         try {
-            return new Serialized(json.sendable(json.write(value, declared)));
+            return new Serialized(json.sendable(json.writeReply(value, declared)));
         }
         catch (JacksonException ex) {
             return Failed.of(Reason.NOT_SERIALIZABLE, "the reply cannot be sent as JSON: " + ex.getOriginalMessage());

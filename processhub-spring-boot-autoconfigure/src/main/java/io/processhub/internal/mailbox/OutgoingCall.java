@@ -242,7 +242,7 @@ public final class OutgoingCall {
 
     private @Nullable Object read(String json) {
         try {
-            return this.args.json().read(json, this.replyType);
+            return this.args.json().readReply(json, this.replyType);
         }
         catch (JacksonException ex) {
             throw new ChildCallException(this.key, Reason.NOT_SERIALIZABLE,

@@ -8,8 +8,11 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonFormat.Shape;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.HubEntity;
+import io.processhub.MessageReceiver;
+import io.processhub.State;
 import io.processhub.internal.mailbox.CallResult;
 import io.processhub.internal.state.StateCodec;
 import io.processhub.test.ChildTestKit;
@@ -19,7 +22,6 @@ import tools.jackson.databind.module.SimpleModule;
 import org.springframework.core.ParameterizedTypeReference;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Tests the generic subtypes and the enum constants of sealed types. */
 class SealedSubtypesTest {
@@ -51,16 +53,36 @@ class SealedSubtypesTest {
         }
     }
 
-    /** A caller can ask for any type, and receives the constant's text. */
     @Test
-    void constantIsReturnedAsItsTextAndFailsIfThatIsAmbiguous() {
+    void constantArrivesAsAReply() {
         try (ChildTestKit kit = ChildTestKit.entity(Echo.class, "1").start()) {
             Reporter reporter = kit.client(Reporter.class);
-            assertThat(List.of(Http.OK, Job.BUSY, Payment.SETTLED)).allMatch((one) -> reporter.report(one).equals(one));
-            assertThatThrownBy(() -> reporter.report(Payment.GONE)).hasMessageContaining("the call was executed");
+            for (Status status : List.of(Http.OK, Job.DONE, Job.BUSY, Http.GONE, Payment.SETTLED, Payment.GONE)) {
+                assertThat(reporter.report(status)).isEqualTo(status);
+            }
         }
         assertThat(CallResult.of(Job.BUSY, Status.class, ValueJson.of(List.of(new SimpleModule()))))
             .isEqualTo(new CallResult.Serialized("\"Busy\""));
+    }
+
+    @Test
+    void constantOfAnUntypedCallArrivesAsTheRequestedType() {
+        try (ChildTestKit kit = ChildTestKit.entity(Echo.class, "1").start()) {
+            assertThat(kit.ask(Job.DONE, Status.class)).isEqualTo(Job.DONE);
+            assertThat(kit.ask(Job.DONE, Job.class)).isEqualTo(Job.DONE);
+            assertThat(kit.ask(Job.DONE, String.class)).isEqualTo("OK");
+            assertThat(kit.ask(Job.DONE, Object.class)).isEqualTo("OK");
+        }
+    }
+
+    @Test
+    void constantIsReplayedForAnIdempotencyKey() {
+        try (ChildTestKit kit = ChildTestKit.entity(Recorder.class, "1").start()) {
+            History history = kit.client(History.class, CallOptions.idempotent("key"));
+            for (int i = 0; i < 2; i++) {
+                assertThat(history.last(List.of(Job.BUSY, Job.DONE))).isEqualTo(Job.DONE);
+            }
+        }
     }
 
     @Test
@@ -130,11 +152,33 @@ class SealedSubtypesTest {
     }
 
     @HubEntity("echo")
-    static class Echo implements Reporter {
+    static class Echo implements Reporter, MessageReceiver<Status> {
+
+        @Override
+        public Object receive(Status status) {
+            return status;
+        }
 
         @Override
         public Status report(Status status) {
             return status;
+        }
+
+    }
+
+    interface History {
+
+        Status last(List<Status> all);
+
+    }
+
+    @HubEntity("recorder")
+    record Recorder(State<Status> state) implements History {
+
+        @Override
+        public Status last(List<Status> all) {
+            this.state.set(all.getLast());
+            return all.getLast();
         }
 
     }
