@@ -143,7 +143,7 @@ final class GenericSubtypes extends StdTypeResolverBuilder {
                 try {
                     return this.base.hasGenericTypes() && needsKotlinMetadata(this.base.getRawClass(), type)
                             ? Kotlin.specialize(factory, this.base, type)
-                            : factory.constructSpecializedType(this.base, type, true);
+                            : TypeBounds.apply(factory.constructSpecializedType(this.base, type, true));
                 }
                 catch (IllegalArgumentException ex) {
                     // The declared arguments do not fit, which the receiver reports.
@@ -155,8 +155,9 @@ final class GenericSubtypes extends StdTypeResolverBuilder {
         @Override
         public @Nullable JavaType typeFromId(DatabindContext context, String id) {
             JavaType type = this.names.typeFromId(context, id);
-            return (type != null && needsKotlinMetadata(this.base.getRawClass(), type.getRawClass()))
-                    ? specialize(context.getTypeFactory(), type) : type;
+            return (type != null && (TypeBounds.isBounded(type.getRawClass())
+                    || needsKotlinMetadata(this.base.getRawClass(), type.getRawClass())))
+                            ? specialize(context.getTypeFactory(), type) : type;
         }
 
         @Override

@@ -57,6 +57,7 @@ final class ValueModule extends SimpleModule {
     @Override
     public void setupModule(SetupContext context) {
         super.setupModule(context);
+        context.addTypeModifier(new TypeBounds());
         context.addSerializerModifier(new GenericSubtypes.Writing());
         context.addSerializerModifier(new KotlinTypes.Writing());
         context.addDeserializerModifier(new KotlinTypes.Reading());

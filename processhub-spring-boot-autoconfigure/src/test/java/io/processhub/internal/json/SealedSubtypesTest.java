@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.module.SimpleModule;
 
 import org.springframework.core.ParameterizedTypeReference;
+import org.springframework.core.ResolvableType;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -35,6 +36,16 @@ class SealedSubtypesTest {
         assertArrives(new Ok<>(List.of(new Partial(1), Http.OK)),
                 new ParameterizedTypeReference<Reply<List<Status>>>() {
                 }.getType());
+    }
+
+    @Test
+    void wildcardHasTheBoundOfItsParameter() {
+        Type report = new ParameterizedTypeReference<Report<?>>() {
+        }.getType();
+        Summary<Status> summary = new Summary<>(List.of(new Partial(1), Job.DONE));
+        assertArrives(summary, DeclaredTypes.of(ResolvableType.forType(report)));
+        assertArrives(new Wildcards(List.of(summary), new Bounded<>(new Partial(1)), new Limit<>("a")),
+                Wildcards.class);
     }
 
     @Test
@@ -199,6 +210,19 @@ class SealedSubtypesTest {
 
     record Formatted(@JsonFormat(shape = Shape.OBJECT) Reply<String> object,
             @JsonFormat(shape = Shape.ARRAY) Ok<String> array, @JsonIgnoreProperties("former") Reply<Status> ignoring) {
+    }
+
+    sealed interface Report<T extends Status> {
+
+    }
+
+    record Summary<T extends Status>(List<T> all) implements Report<T> {
+    }
+
+    record Limit<T extends Comparable<T>>(T value) {
+    }
+
+    record Wildcards(List<Report<?>> reports, Reply<?> reply, Limit<?> limit) {
     }
 
     sealed interface Status {
