@@ -392,7 +392,12 @@ public final class ValueJson {
             String erased = writer.withAttribute(GenericSubtypes.ERASE, true).writeValueAsString(content);
             return (erased.equals(json) || arrival(erased, declared).equals(arrival(json, declared))) ? erased : json;
         }
-        catch (JacksonException ex) {
+        catch (OutOfMemoryError ex) {
+            // A retry must choose the same form.
+            throw ex;
+        }
+        catch (RuntimeException | Error ex) {
+            // Without its type ID, the content may be read as a defaultImpl that throws.
             return json;
         }
     }

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonFormat.Shape;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
 import io.processhub.HubEntity;
@@ -139,6 +141,12 @@ class SealedSubtypesTest {
             .isEqualTo("[{'@type':'Batch','value':'OK','ids':[2,17]}]");
     }
 
+    @Test
+    void argumentArrivesIfItsDefaultImplementationThrowsAnError() {
+        assertArrives(new Ok<>(new Cat(1)), new ParameterizedTypeReference<Reply<Pet>>() {
+        }.getType());
+    }
+
     private static String argument(Object value, Type type) {
         return JSON.writeAll(new Object[] { value }, new Type[] { type })
             .replace("SealedSubtypesTest$", "")
@@ -223,6 +231,23 @@ class SealedSubtypesTest {
     }
 
     record Wildcards(List<Report<?>> reports, Reply<?> reply, Limit<?> limit) {
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = UnknownPet.class)
+    @JsonSubTypes(@JsonSubTypes.Type(Cat.class))
+    interface Pet {
+
+    }
+
+    record Cat(int age) implements Pet {
+    }
+
+    static class UnknownPet implements Pet {
+
+        UnknownPet() {
+            throw new AssertionError("Unknown pet");
+        }
+
     }
 
     sealed interface Status {
