@@ -246,8 +246,9 @@ public final class OutgoingCall {
         }
         catch (JacksonException ex) {
             throw new ChildCallException(this.key, Reason.NOT_SERIALIZABLE,
-                    "child '" + this.key + "': the call was executed, but the reply " + ArgsError.shortened(json.strip())
-                            + " cannot be read as " + this.replyType.getTypeName() + ": " + ex.getOriginalMessage(),
+                    "child '" + this.key + "': the call was executed, but the reply "
+                            + ArgsError.shortened(json.strip()) + " cannot be read as " + this.replyType.getTypeName()
+                            + ": " + ex.getOriginalMessage(),
                     null, false, isKeyed());
         }
     }

@@ -221,8 +221,10 @@ public final class StateCodec {
         String path = (this.serializer instanceof JsonStateSerializer json) ? json.findMissingValue(bytes, stepwise)
                 : null;
         if (path != null) {
-            throw new ChildStateException(key, "the change was not saved: The state has fields that this release does"
-                    + " not have, and the object with state" + path + " was both moved and changed. " + REMEDY, null);
+            throw new ChildStateException(key,
+                    "the change was not saved: The state has fields that this release does"
+                            + " not have, and the object with state" + path + " was both moved and changed. " + REMEDY,
+                    null);
         }
         return bytes;
     }

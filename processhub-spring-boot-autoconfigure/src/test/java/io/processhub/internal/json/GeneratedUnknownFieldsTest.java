@@ -44,8 +44,8 @@ class GeneratedUnknownFieldsTest {
         Seeds.run(1000, (seed) -> {
             Model model = new Model(seed);
             for (int slot = 0; slot < SLOTS; slot++) {
-                model.slots[slot] = (model.random.nextInt(4) > 0)
-                        ? model.create(model.random.nextInt(4), model::unique) : null;
+                model.slots[slot] = (model.random.nextInt(4) > 0) ? model.create(model.random.nextInt(4), model::unique)
+                        : null;
             }
             JsonNode stored = model.state();
             List<Integer> free = new ArrayList<>(IntStream.range(0, SLOTS).boxed().toList());

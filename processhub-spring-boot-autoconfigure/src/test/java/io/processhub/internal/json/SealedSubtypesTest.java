@@ -46,8 +46,14 @@ class SealedSubtypesTest {
         }.getType();
         Summary<Status> summary = new Summary<>(List.of(new Partial(1), Job.DONE));
         assertArrives(summary, DeclaredTypes.of(ResolvableType.forType(report)));
-        assertArrives(new Wildcards(List.of(summary), new Bounded<>(new Partial(1)), new Limit<>("a")),
-                Wildcards.class);
+        assertArrives(new Wildcards(List.of(summary), new Bounded<>(new Partial(1))), Wildcards.class);
+    }
+
+    @Test
+    void wildcardCountsAsObjectIfItsBoundIsUnreadable() {
+        assertArrives(new Limit<>("a"),
+                DeclaredTypes.of(ResolvableType.forType(new ParameterizedTypeReference<Limit<?>>() {
+                })));
     }
 
     @Test
@@ -230,7 +236,7 @@ class SealedSubtypesTest {
     record Limit<T extends Comparable<T>>(T value) {
     }
 
-    record Wildcards(List<Report<?>> reports, Reply<?> reply, Limit<?> limit) {
+    record Wildcards(List<Report<?>> reports, Reply<?> reply) {
     }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = UnknownPet.class)

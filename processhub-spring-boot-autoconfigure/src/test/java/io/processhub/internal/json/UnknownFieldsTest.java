@@ -160,8 +160,8 @@ class UnknownFieldsTest {
 
     @Test
     void typeIdIsNotAField() {
-        assertThatThrownBy(() -> write("{'pets':{'a':{'kind':'fish','v':1,'w':1,'x':1}}}",
-                new Home(Map.of("a", new Fish(2, 2)))))
+        assertThatThrownBy(
+                () -> write("{'pets':{'a':{'kind':'fish','v':1,'w':1,'x':1}}}", new Home(Map.of("a", new Fish(2, 2)))))
             .hasMessageContaining("state.pets.a was replaced");
     }
 
@@ -201,8 +201,9 @@ class UnknownFieldsTest {
         assertThatThrownBy(() -> write(stored, new Tickets(Map.of("a", new Ticket(2, "SHUT")))))
             .hasMessageContaining("another id");
         assertThat(write("{'id':1,'status':'OPEN','x':1}", new Ticket(2, "OPEN"))).contains("\"x\":1");
-        assertThatThrownBy(() -> write("{'all':{'a':{'id':1,'status':'OPEN','x':1},'b':{'id':2,'status':'OPEN','x':1}}}",
-                new Tickets(Map.of("a", new Ticket(2, "OPEN")))))
+        assertThatThrownBy(
+                () -> write("{'all':{'a':{'id':1,'status':'OPEN','x':1},'b':{'id':2,'status':'OPEN','x':1}}}",
+                        new Tickets(Map.of("a", new Ticket(2, "OPEN")))))
             .hasMessageContaining("state.all.a was replaced");
     }
 
