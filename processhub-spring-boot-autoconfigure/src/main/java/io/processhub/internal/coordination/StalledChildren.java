@@ -15,6 +15,7 @@ import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.Role;
 import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.protocol.StallStep;
 import io.processhub.internal.quorum.QuorumProtocol;
 import io.processhub.internal.registry.Registry;
@@ -136,7 +137,8 @@ final class StalledChildren {
      * not expected to run.
      */
     private @Nullable StallStep step(ChildRecord row) {
-        if (row.isRemoved() || row.isPaused()) {
+        if (row.isRemoved() || row.isPaused()
+                || ScheduleKeys.isDormant(row.spec(), this.member.membership().members())) {
             return null;
         }
         Claim claim = row.claimOf(this.member.self());

@@ -138,7 +138,7 @@ public final class UndefinedTypes implements DueWork.Source {
                 .filter(EntityKeys::isEntity)
                 .forEach((receiver) -> types.add(EntityKeys.type(receiver)));
         }
-        // The hub removes its own children, such as ranges and schedules, by itself.
+        // The hub manages its own children, such as ranges and schedules, by itself.
         this.records.forEach((row) -> {
             if (!row.isRemoved() && !row.spec().type().startsWith("@") && !EntityKeys.isEntity(row.key())) {
                 types.add(row.spec().type());

@@ -1,41 +1,29 @@
 package io.processhub.internal.hub;
 
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
 import io.processhub.Member;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.registry.RegistryView;
-import io.processhub.internal.time.Time;
 import org.slf4j.Logger;
 
 /**
- * Starts the children of the schedules that this member declares, and stops those of
- * schedules that its application no longer has on any member. A child source cannot do
- * this: it would disappear together with the last schedule, and several applications in
- * one hub would remove each other's schedules. Used by one thread at a time; never
+ * Starts the children of the schedules that this member declares, and logs those that
+ * become {@linkplain ScheduleKeys#isDormant dormant}. Used by one thread at a time; never
  * blocks.
  */
 final class ScheduleReconciler implements Runnable {
 
     private static final Logger log = EscapingLogger.of(ScheduleReconciler.class);
-
-    /**
-     * Long enough for a member to restart, and shorter than the report of a stalled
-     * child.
-     */
-    private static final long REMOVAL_DELAY = Duration.ofSeconds(20).toNanos();
 
     private final Supplier<List<Member>> members;
 
@@ -45,12 +33,9 @@ final class ScheduleReconciler implements Runnable {
 
     private final BooleanSupplier ready;
 
-    private final String application;
-
     private final List<ChildSpec> declared;
 
-    /** Since when each schedule has been declared by no member. */
-    private Map<ChildKey, Long> orphans = Map.of();
+    private Set<ChildKey> dormant = Set.of();
 
     private CompletableFuture<?> request = CompletableFuture.completedFuture(null);
 
@@ -60,7 +45,6 @@ final class ScheduleReconciler implements Runnable {
         this.registry = registry;
         this.requests = requests;
         this.ready = ready;
-        this.application = application.name();
         this.declared = application.types()
             .stream()
             .filter(ScheduleKeys::isSchedule)
@@ -70,11 +54,7 @@ final class ScheduleReconciler implements Runnable {
 
     @Override
     public void run() {
-        if (!this.request.isDone()) {
-            return;
-        }
-        if (!this.ready.getAsBoolean()) {
-            this.orphans = Map.of();
+        if (!this.request.isDone() || !this.ready.getAsBoolean()) {
             return;
         }
         List<Member> members = this.members.get();
@@ -82,34 +62,23 @@ final class ScheduleReconciler implements Runnable {
             .filter((spec) -> this.registry.find(spec.key()).isEmpty()
                     && members.stream().anyMatch((member) -> member.isUp() && member.knows(spec.type())))
             .toList();
-        List<ChildKey> removed = findRemoved(members);
         if (!missing.isEmpty()) {
             this.request = this.requests.activate(missing);
         }
-        else if (!removed.isEmpty()) {
-            log.info("Removing the schedules {}, because no member declares them any longer.", removed);
-            this.request = this.requests.stop(removed, Ending.BY_HUB);
-        }
+        logDormant(members);
     }
 
-    private List<ChildKey> findRemoved(List<Member> members) {
-        long now = Time.nanos();
-        Map<ChildKey, Long> current = new HashMap<>();
-        List<ChildKey> removed = new ArrayList<>();
-        for (ChildRecord record : this.registry.withTag(ScheduleKeys.TAG)) {
-            if (this.application.equals(record.spec().metadata().get(ScheduleKeys.APPLICATION))
-                    && members.stream().noneMatch((member) -> member.knows(record.spec().type()))) {
-                long since = this.orphans.getOrDefault(record.key(), now);
-                if (now - since < REMOVAL_DELAY) {
-                    current.put(record.key(), since);
-                }
-                else {
-                    removed.add(record.key());
-                }
-            }
+    private void logDormant(List<Member> members) {
+        Set<ChildKey> current = this.registry.withTag(ScheduleKeys.TAG)
+            .stream()
+            .filter((row) -> ScheduleKeys.isDormant(row.spec(), members))
+            .map(ChildRecord::key)
+            .collect(Collectors.toSet());
+        if (!this.dormant.containsAll(current)) {
+            log.info("No connected member declares the schedules {}. They keep their state, and continue when such a"
+                    + " member joins. To delete a schedule that was removed, stop its child.", current);
         }
-        this.orphans = current;
-        return removed;
+        this.dormant = current;
     }
 
 }

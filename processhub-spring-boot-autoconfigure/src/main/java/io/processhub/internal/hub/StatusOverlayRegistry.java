@@ -22,6 +22,7 @@ import io.processhub.internal.child.ChildThreads;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.protocol.ScheduleKeys;
 import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.registry.RegistryView;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +117,7 @@ public final class StatusOverlayRegistry implements Hub.Registry {
 
     @Override
     public List<ChildRecord> withMetadata(String name, String value) {
-        return overlay(this.view.withMetadata(name, value).stream().filter(StatusOverlayRegistry::isShown).toList());
+        return overlay(this.view.withMetadata(name, value).stream().filter(this::isShown).toList());
     }
 
     @Override
@@ -144,8 +145,14 @@ public final class StatusOverlayRegistry implements Hub.Registry {
         });
     }
 
-    /** A range is shown only if it is parked, because an operator has to restart it. */
-    private static boolean isShown(ChildRecord row) {
+    /**
+     * A range is shown only if it is parked, because an operator has to restart it. A
+     * dormant schedule would be counted as a child that lacks a member.
+     */
+    private boolean isShown(ChildRecord row) {
+        if (ScheduleKeys.isSchedule(row.spec().type())) {
+            return !ScheduleKeys.isDormant(row.spec(), this.entities.locator().hub().members());
+        }
         return !EntityRanges.isRange(row.key())
                 || row.claims().stream().anyMatch((claim) -> claim.state() == Claim.State.FAILED);
     }

@@ -1,9 +1,11 @@
 package io.processhub.internal.protocol;
 
 import java.time.Duration;
+import java.util.List;
 
 import io.processhub.ChildSpec;
 import io.processhub.Json;
+import io.processhub.Member;
 import io.processhub.RestartPolicy;
 
 /**
@@ -29,6 +31,17 @@ public final class ScheduleKeys {
     /** Return whether a child type is that of a schedule. */
     public static boolean isSchedule(String type) {
         return type.startsWith(PREFIX);
+    }
+
+    /**
+     * Return whether a child is a schedule whose application is running, but that no
+     * present member declares. It is neither expected to run nor deleted, because a
+     * removed schedule cannot be distinguished from one whose members will return.
+     */
+    public static boolean isDormant(ChildSpec spec, List<Member> members) {
+        return isSchedule(spec.type()) && members.stream().noneMatch((member) -> member.knows(spec.type()))
+                && members.stream()
+                    .anyMatch((member) -> member.application().name().equals(spec.metadata().get(APPLICATION)));
     }
 
     public static ChildSpec spec(String type, String application) {

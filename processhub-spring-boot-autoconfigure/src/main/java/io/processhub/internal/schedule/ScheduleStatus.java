@@ -52,6 +52,10 @@ public record ScheduleStatus(String name, @Nullable String member, @Nullable Str
     private static CompletableFuture<ScheduleStatus> ask(ProcessHubOperations hub, ChildRecord record) {
         String name = nameOf(record);
         String member = record.active().map((claim) -> claim.member().value()).orElse(null);
+        if (ScheduleKeys.isDormant(record.spec(), hub.members())) {
+            return CompletableFuture.completedFuture(new ScheduleStatus(name, null, null, null, null, null,
+                    "No connected member declares the schedule"));
+        }
         if (record.isPaused()) {
             return CompletableFuture
                 .completedFuture(new ScheduleStatus(name, member, null, null, null, null, "The schedule is paused"));

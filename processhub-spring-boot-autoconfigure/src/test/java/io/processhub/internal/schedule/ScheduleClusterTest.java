@@ -4,6 +4,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.processhub.HubScheduled;
@@ -243,7 +244,7 @@ class ScheduleClusterTest {
     }
 
     @Test
-    void scheduleIsRemovedWhenNoMemberDeclaresIt() {
+    void scheduleIsNotListedWhenNoMemberDeclaresIt() {
         TestMember old = this.cluster.join(EVERY_MINUTE);
         TestMember current = this.cluster.join();
         advance(30);
@@ -253,6 +254,41 @@ class ScheduleClusterTest {
             Time.advance(Duration.ofSeconds(1));
             return current.hub().children().isEmpty();
         });
+        current.hub().stop(JOB).join().orThrow();
+        assertThat(ScheduleStatus.of(current.hub())).isEmpty();
+    }
+
+    @Test
+    void scheduleKeepsItsStateAndPauseWhileItsOnlyMemberRestarts() {
+        verifyAbsence(this.cluster::leave, () -> this.cluster.join(EVERY_MINUTE));
+    }
+
+    @Tag("long")
+    @Test
+    void scheduleKeepsItsStateAndPauseWhileItsOnlyMemberIsCutOff() {
+        this.cluster.start(1);
+        verifyAbsence(this.cluster::split, this.cluster::heal);
+    }
+
+    private void verifyAbsence(Consumer<TestMember> begin, Runnable end) {
+        TestMember other = this.cluster.join();
+        TestMember only = this.cluster.join(EVERY_MINUTE);
+        awaitNext("job", "12:01");
+        advance(30);
+        awaitNext("job", "12:02");
+        other.hub().pause(JOB).join().orThrow();
+
+        begin.accept(only);
+        await().during(Duration.ofSeconds(2)).pollInterval(Duration.ofMillis(100)).until(() -> {
+            Time.advance(Duration.ofSeconds(3));
+            return other.hub().find(JOB).isPresent();
+        });
+        end.run();
+
+        assertThat(other.hub().find(JOB).orElseThrow().isPaused()).isTrue();
+        other.hub().resume(JOB).join().orThrow();
+        assertThat(Jobs.lastRun(other.hub(), "job").outcome()).isEqualTo(Outcome.SUCCEEDED);
+        assertThat(jobs.times("job")).containsExactly("12:01");
     }
 
     @Tag("extended")
