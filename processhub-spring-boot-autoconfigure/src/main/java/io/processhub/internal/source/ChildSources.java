@@ -41,6 +41,8 @@ public final class ChildSources implements HubListener {
 
     private final HubListener events;
 
+    private final ConfiguredMembers members = new ConfiguredMembers();
+
     private volatile @Nullable ConfiguredChildrenStarter firstStart;
 
     private volatile List<SourceLoop> loops = List.of();
@@ -75,7 +77,7 @@ public final class ChildSources implements HubListener {
         }
         this.firstStart = new ConfiguredChildrenStarter(hub, starter, this.configured, store);
         this.firstStart.begin();
-        PollerElection mandates = new PollerElection(hub);
+        PollerElection mandates = new PollerElection(hub, this.members);
         List<SourceLoop> begun = new ArrayList<>();
         if (!this.configured.isEmpty() || this.settings.stopUnlisted()) {
             begun.add(new SourceLoop(CONFIGURATION, this.configured::stream,
@@ -137,6 +139,7 @@ public final class ChildSources implements HubListener {
         }
         this.loops.forEach(SourceLoop::end);
         this.loops = List.of();
+        this.members.clear();
     }
 
     @Override
@@ -148,6 +151,7 @@ public final class ChildSources implements HubListener {
     public void accept(ProcessHubEvent event) {
         if (event instanceof ProcessHubEvent.MemberJoined || event instanceof ProcessHubEvent.MemberLeft
                 || event instanceof ProcessHubEvent.QuorumRegained || event instanceof ProcessHubEvent.RefreshWanted) {
+            this.members.accept(event);
             this.loops.forEach(SourceLoop::wake);
         }
     }

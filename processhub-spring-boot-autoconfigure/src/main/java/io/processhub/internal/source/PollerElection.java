@@ -12,7 +12,11 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 
 /** Selects the member that polls a source, among the members that have the source. */
-record PollerElection(Hub hub) {
+record PollerElection(Hub hub, ConfiguredMembers configured) {
+
+    PollerElection(Hub hub) {
+        this(hub, new ConfiguredMembers());
+    }
 
     private List<Member> staying() {
         return this.hub.members().stream().filter((member) -> !member.isLeaving()).toList();
@@ -64,8 +68,7 @@ record PollerElection(Hub hub) {
 
             @Override
             public boolean stops() {
-                return stopUnlisted
-                        && staying().stream().map((member) -> member.application().children()).distinct().count() == 1;
+                return stopUnlisted && haveAllTheSameList();
             }
 
             @Override
@@ -74,6 +77,16 @@ record PollerElection(Hub hub) {
             }
 
         };
+    }
+
+    private boolean haveAllTheSameList() {
+        List<Member> present = this.hub.members();
+        long lists = present.stream()
+            .filter((member) -> !member.isLeaving())
+            .map((member) -> member.application().children())
+            .distinct()
+            .count();
+        return lists == 1 && !this.configured.missesAnotherList(this.hub.localMember(), present);
     }
 
     private boolean hasOwnVersion(MemberId holder) {

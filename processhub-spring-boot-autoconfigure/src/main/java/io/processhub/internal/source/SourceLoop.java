@@ -370,7 +370,7 @@ final class SourceLoop {
 
     /** Return the missing children that may be stopped now, and report the others. */
     private List<ChildKey> stoppable(List<ChildKey> gone, int all, Duration taken) {
-        List<ChildKey> candidates = this.permission.stops() ? gone : List.of();
+        List<ChildKey> candidates = (!gone.isEmpty() && this.permission.stops()) ? gone : List.of();
         boolean late = taken.compareTo(this.settings.interval()) > 0;
         List<ChildKey> stoppable = this.missing.stoppable(candidates, all, late, Time.nanos());
         if (stoppable.size() == candidates.size()) {

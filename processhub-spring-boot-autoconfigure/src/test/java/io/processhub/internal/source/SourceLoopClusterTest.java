@@ -14,6 +14,8 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ClusterTestKit;
+import io.processhub.test.TestMember;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.context.ApplicationContext;
@@ -49,6 +51,26 @@ class SourceLoopClusterTest {
             finally {
                 loop.end();
             }
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void unlistedChildIsStoppedOnlyAfterItsMemberHasShutDown() {
+        String[] listed = { "processhub.children[0].id=listed", "processhub.children[0].type=reader" };
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class)
+            .properties("processhub.sources.stop-unlisted=true", "processhub.sources.interval=200ms",
+                    "processhub.partition-tolerance.strategy=divergence")) {
+            ProcessHubTemplate hub = cluster.join().hub();
+            TestMember only = cluster.join(listed);
+            await().until(() -> hub.find("listed").isPresent());
+
+            cluster.kill(only);
+            await().until(() -> hub.members().size() == 1);
+            await().during(Duration.ofSeconds(2)).until(() -> hub.find("listed").isPresent());
+
+            cluster.leave(cluster.join(listed));
+            await().until(() -> hub.find("listed").isEmpty());
         }
     }
 
