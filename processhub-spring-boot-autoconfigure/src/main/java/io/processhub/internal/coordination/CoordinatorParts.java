@@ -109,8 +109,9 @@ final class CoordinatorParts {
         this.quarantine = new Quarantine(member, this.children, view, this.crashes, settings,
                 () -> arbitrated ? 1 : quorums.published().required());
         this.limits = new StartLimits(member);
+        Relocations relocations = new Relocations(member, this.children, view);
         this.restarts = new Restarts(member, this.children, this.registry, quorums, this.roles, this.arrivals,
-                this.quarantine, this.limits, settings.restart(), retryDelay);
+                this.quarantine, this.limits, relocations, settings.restart(), retryDelay);
         this.migration = new Migration(member, this.children, view, strategies, this.roles,
                 new VoterCheck(member, this.quorum.voting(), this.quorum.lease()), this.limits);
 
@@ -120,14 +121,15 @@ final class CoordinatorParts {
                 times, this.registry.firstSync(), this.limits);
         this.stops = new StopRequests(member, view, calls, this.quorum);
         this.pauses = new PauseRequests(member, view, calls, this.quorum);
-        this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings);
+        this.moveRequests = new MoveRequests(member, this.children, view, strategies, this.effectiveSettings,
+                relocations);
         this.mapResponses = new MapResponseHandler(member, this.registry, this.startHandler, this.stops, this.pauses,
                 retryDelay);
 
         Promotions promotions = new Promotions(member, this.children, calls, this.roles, this.quarantine);
         Claims claims = new Claims(member, this.children, calls, strategies, this.roles, promotions, this.quarantine);
         FailedChildRelocator unfit = new FailedChildRelocator(member, this.children, this.registry, strategies,
-                this.roles, this.effectiveSettings, claims, this.moveRequests::isPinned);
+                this.roles, this.effectiveSettings, claims, this.moveRequests::isPinned, relocations);
         RestoredChildren restored = new RestoredChildren(member, view, new TakeoverRateLimiter(settings.recovery()));
         ClaimDecisions decisions = new ClaimDecisions(member, this.children, calls, strategies, this.roles, claims,
                 promotions, this.migration, this.moveRequests, restored, this.restarts, retryDelay,

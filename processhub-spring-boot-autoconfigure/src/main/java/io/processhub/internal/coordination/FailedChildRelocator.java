@@ -15,6 +15,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
+import io.processhub.RestartPolicy;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
@@ -28,7 +29,7 @@ import io.processhub.internal.registry.Registry;
  * The child moves to the member that the distribution strategy would select without this
  * one. It is pinned to that member, so that a child that cannot run anywhere does not
  * keep moving. If a standby is promoted instead, the child is not pinned and may come
- * back once.
+ * back once. {@link Relocations} keeps it from returning later.
  */
 final class FailedChildRelocator {
 
@@ -55,6 +56,8 @@ final class FailedChildRelocator {
 
     private final Predicate<ChildKey> isPinned;
 
+    private final Relocations relocations;
+
     /**
      * The children that are queued for the next {@link #round()}, which needs only two
      * strategy calls for all of them.
@@ -77,7 +80,8 @@ final class FailedChildRelocator {
      * @param isPinned tests whether another member has moved a child here and pinned it
      */
     FailedChildRelocator(LocalMember member, LocalChildren children, Registry registry, StrategyCalls strategies,
-            Roles roles, EffectiveSettings effectiveSettings, Claims claims, Predicate<ChildKey> isPinned) {
+            Roles roles, EffectiveSettings effectiveSettings, Claims claims, Predicate<ChildKey> isPinned,
+            Relocations relocations) {
         this.member = member;
         this.children = children;
         this.registry = registry;
@@ -86,6 +90,7 @@ final class FailedChildRelocator {
         this.effectiveSettings = effectiveSettings;
         this.claims = claims;
         this.isPinned = isPinned;
+        this.relocations = relocations;
     }
 
     /** Queue a local child for relocation in the next {@link #round()}. */
@@ -134,10 +139,20 @@ final class FailedChildRelocator {
                 this.passedOn.keySet().removeIf((key) -> this.registry.view().get(key) == null);
                 this.passedOn.put(row.key(), new Relocation(claim.epoch(), this.member.now()));
             }
-            this.member.info("Child " + row.key() + " cannot run on this member and is being relocated. Last error: "
-                    + child.current().error());
+            String error = child.current().error();
+            this.member.info("Child " + row.key() + " cannot run on this member and is being relocated. "
+                    + ((error != null) ? "Last error: " + error : "It has failed here before."));
+            // Under another policy, one failed start does not justify a lasting move.
+            boolean lasts = !standby && child.policy().escalation() == RestartPolicy.Escalation.RELOCATE;
+            if (lasts) {
+                this.relocations.recordDeparture(row);
+            }
+            else {
+                this.relocations.cancelDeparture(row.key());
+            }
             if (next != null) {
-                this.member.send(next.node(), new Message.MoveChild(row.key(), claim.epoch(), next.id()));
+                this.member.send(next.node(),
+                        new Message.MoveChild(row.key(), claim.epoch(), next.id(), lasts ? this.member.self() : null));
             }
         }
     }
@@ -156,6 +171,7 @@ final class FailedChildRelocator {
 
     private void remain(LocalChild child) {
         child.cancelRelocation();
+        this.relocations.cancelDeparture(child.key());
         this.member.work().soon(child.key());
         String error = child.current().error();
         if (child.phase() == ChildPhase.PARKED && error != null) {

@@ -396,6 +396,14 @@ final class LocalChild {
         return this.relocationPending;
     }
 
+    /** Relocate a child that has no thread yet, instead of starting it. */
+    void relocateUnstarted() {
+        this.phase = ChildPhase.STOPPED;
+        this.unstarted = true;
+        this.arriving = false;
+        this.relocationPending = true;
+    }
+
     /** Cancel the relocation and keep the child on this member. */
     void cancelRelocation() {
         this.relocationPending = false;

@@ -70,7 +70,7 @@ final class LocalChildren {
         return all().noneMatch((child) -> child.phase().hasThread());
     }
 
-    /** Add a child, and start it unless it is queued or held back by the quarantine. */
+    /** Add a child, and start it unless it is queued or held back. */
     void add(LocalChild child) {
         this.children.put(child.key(), child);
         if (child.phase() == ChildPhase.RUNNING) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Handles manual moves. The member on which the application requests a move sends an
  * order to the member that runs the child; this class implements both sides. A moved
  * child is <em>pinned</em>: it stays on its new member until the membership changes or a
- * rebalance is requested.
+ * rebalance is requested. {@link Relocations} can extend that.
  */
 final class MoveRequests {
 
@@ -48,6 +48,8 @@ final class MoveRequests {
 
     private final EffectiveSettings effectiveSettings;
 
+    private final Relocations relocations;
+
     /** The requests that have not completed, by child and request number. */
     private final Map<ChildKey, Map<Long, CoordinatorInput.Move>> pending = new HashMap<>();
 
@@ -62,12 +64,13 @@ final class MoveRequests {
     private List<MemberId> members = List.of();
 
     MoveRequests(LocalMember member, LocalChildren children, RegistryView view, StrategyCalls strategies,
-            EffectiveSettings effectiveSettings) {
+            EffectiveSettings effectiveSettings, Relocations relocations) {
         this.member = member;
         this.children = children;
         this.view = view;
         this.strategies = strategies;
         this.effectiveSettings = effectiveSettings;
+        this.relocations = relocations;
     }
 
     /** The target of a move, and when the move was last requested. */
@@ -127,6 +130,7 @@ final class MoveRequests {
     void receive(Message.MoveChild order) {
         if (order.target().equals(this.member.self())) {
             this.pinned.add(order.key());
+            this.relocations.recordArrival(order);
             return;
         }
         ChildRecord row = this.view.get(order.key());
@@ -206,14 +210,15 @@ final class MoveRequests {
     }
 
     /**
-     * Unpin all children if members have joined or left. Cordoning a member does not
-     * count as a change.
+     * Unpin the children that were not relocated if members have joined or left.
+     * Cordoning a member does not count as a change.
      */
     void membersChanged() {
         List<MemberId> now = this.member.membership().staying().stream().map(Member::id).toList();
         if (!now.equals(this.members)) {
             this.members = now;
-            reset();
+            this.pinned.retainAll(this.relocations.membersChanged());
+            cancelMoves();
         }
     }
 
@@ -223,6 +228,11 @@ final class MoveRequests {
      */
     void reset() {
         this.pinned.clear();
+        this.relocations.clear();
+        cancelMoves();
+    }
+
+    private void cancelMoves() {
         this.orders.clear();
         List<CoordinatorInput.Move> calls = this.pending.values()
             .stream()
@@ -239,6 +249,9 @@ final class MoveRequests {
     void reconcile(ChildKey key, @Nullable ChildRecord row) {
         if (row == null || row.isRemoved() || row.isPaused()) {
             this.pinned.remove(key);
+        }
+        if (row == null || row.isRemoved()) {
+            this.relocations.remove(key);
         }
         Map<Long, CoordinatorInput.Move> calls = this.pending.get(key);
         List<CoordinatorInput.Move> waiting = (calls == null) ? List.of() : List.copyOf(calls.values());

@@ -61,6 +61,8 @@ final class Restarts {
 
     private final StartLimits limits;
 
+    private final Relocations relocations;
+
     /** The policy for children whose spec has none. */
     private final RestartPolicy defaultPolicy;
 
@@ -79,11 +81,12 @@ final class Restarts {
     private final Set<String> returning = new HashSet<>();
 
     Restarts(LocalMember member, LocalChildren children, Registry registry, QuorumStatus quorums, Roles roles,
-            Arrivals arrivals, Quarantine quarantine, StartLimits limits, RestartPolicy defaultPolicy,
-            Duration retryDelay) {
+            Arrivals arrivals, Quarantine quarantine, StartLimits limits, Relocations relocations,
+            RestartPolicy defaultPolicy, Duration retryDelay) {
         this.member = member;
         this.quarantine = quarantine;
         this.limits = limits;
+        this.relocations = relocations;
         this.children = children;
         this.registry = registry;
         this.quorums = quorums;
@@ -277,6 +280,11 @@ final class Restarts {
                 this.registry.calls().taken(spec.key(), claim.epoch()));
         boolean arriving = child.isArriving();
         boolean held = this.quarantine.holds(child, claim);
+        if (!held && this.relocations.hasFailedHere(row)) {
+            child.relocateUnstarted();
+            this.member.work().soon(spec.key());
+            held = true;
+        }
         if (held || !enqueue(child, false)) {
             this.arrivals.started(spec.key());
         }

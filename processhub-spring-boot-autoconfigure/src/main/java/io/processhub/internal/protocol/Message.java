@@ -107,8 +107,14 @@ public sealed interface Message
      * A request to the member that runs a child to hand the child over.
      *
      * @param epoch the epoch of that member's claim
+     * @param failedOn the member from which the child's restart policy has relocated it,
+     * or {@code null} for any other move
      */
-    record MoveChild(ChildKey key, long epoch, MemberId target) implements Message {
+    record MoveChild(ChildKey key, long epoch, MemberId target, @Nullable MemberId failedOn) implements Message {
+
+        public MoveChild(ChildKey key, long epoch, MemberId target) {
+            this(key, epoch, target, null);
+        }
     }
 
     /**

@@ -63,8 +63,8 @@ final class Settling {
     }
 
     /**
-     * Stop injecting start failures and restart the parked children, as an operator
-     * would.
+     * Stop injecting start failures, restart the parked children and let the relocated
+     * ones return, as an operator would.
      */
     private void restartParked() {
         this.setup.stopFailingStarts();
@@ -77,6 +77,7 @@ final class Settling {
                     .filter((claim) -> claim.state() == Claim.State.FAILED && claim.member().equals(node.id()))
                     .forEach((claim) -> node
                         .signal(new CoordinatorInput.Restart(row.key(), node.id(), claim.epoch())))));
+        this.simulation.alive().forEach((node) -> node.signal(new CoordinatorInput.Rebalance()));
     }
 
     /**

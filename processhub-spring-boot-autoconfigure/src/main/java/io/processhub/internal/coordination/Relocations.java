@@ -1,0 +1,99 @@
+package io.processhub.internal.coordination;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Member;
+import io.processhub.MemberId;
+import io.processhub.internal.protocol.LocalMember;
+import io.processhub.internal.protocol.Message;
+import io.processhub.internal.registry.RegistryView;
+
+/**
+ * Keeps a child away from the member from which its restart policy has relocated it. The
+ * new member keeps the child pinned through membership changes. If the child still
+ * reaches the former member, for example in a drain or a takeover, that member passes it
+ * on without starting it. Owners are computed as usual, so members need not agree on any
+ * of this.
+ */
+final class Relocations {
+
+    private final LocalMember member;
+
+    private final LocalChildren children;
+
+    private final RegistryView view;
+
+    /** The start IDs of the children that were relocated from this member. */
+    private final Map<ChildKey, Long> departed = new LinkedHashMap<>();
+
+    /** The children that were relocated to this member, and where they had failed. */
+    private final Map<ChildKey, MemberId> arrived = new LinkedHashMap<>();
+
+    Relocations(LocalMember member, LocalChildren children, RegistryView view) {
+        this.member = member;
+        this.children = children;
+        this.view = view;
+    }
+
+    void recordDeparture(ChildRecord row) {
+        this.arrived.remove(row.key());
+        this.departed.put(row.key(), row.startId());
+    }
+
+    void cancelDeparture(ChildKey key) {
+        this.departed.remove(key);
+    }
+
+    boolean hasFailedHere(ChildRecord row) {
+        Long startId = this.departed.get(row.key());
+        return startId != null && startId == row.startId();
+    }
+
+    /** Record a move to this member, which gives the child another attempt here. */
+    void recordArrival(Message.MoveChild order) {
+        remove(order.key());
+        MemberId failedOn = order.failedOn();
+        if (failedOn != null) {
+            this.arrived.put(order.key(), failedOn);
+        }
+    }
+
+    void remove(ChildKey key) {
+        this.departed.remove(key);
+        this.arrived.remove(key);
+    }
+
+    void clear() {
+        this.departed.clear();
+        this.arrived.clear();
+    }
+
+    /** Handle a membership change, and return the children that remain pinned here. */
+    Set<ChildKey> membersChanged() {
+        this.departed.keySet().removeIf((key) -> this.view.find(key).isEmpty());
+        this.arrived.entrySet().removeIf((entry) -> release(entry.getKey(), entry.getValue()));
+        return this.arrived.keySet();
+    }
+
+    /** Let a child move again if it has no reason to stay, and return whether it may. */
+    private boolean release(ChildKey key, MemberId failedOn) {
+        Member former = this.member.membership()
+            .staying()
+            .stream()
+            .filter((other) -> other.id().equals(failedOn))
+            .findFirst()
+            .orElse(null);
+        LocalChild child = this.children.get(key);
+        if (former != null && child != null && child.phase() == ChildPhase.PARKED) {
+            // The child fails here too, so the former member should no longer avoid it.
+            this.member.send(former.node(), new Message.MoveChild(key, child.epoch(), failedOn));
+            return true;
+        }
+        return former == null || child != null && !this.member.membership().self().canRun(child.spec());
+    }
+
+}
