@@ -72,7 +72,7 @@ public final class ChildTestKit implements AutoCloseable {
 
     private final List<Object> dependencies = new ArrayList<>();
 
-    /** This kit and those that it exchanges messages with. */
+    /** This kit and those that it exchanges messages and calls with. */
     private final Set<ChildTestKit> connected = new CopyOnWriteArraySet<>(Set.of(this));
 
     private final StandaloneMessages messages = new StandaloneMessages(() -> this.clock.instant(),
@@ -101,7 +101,7 @@ public final class ChildTestKit implements AutoCloseable {
 
     private @Nullable Object state;
 
-    private @Nullable StandaloneChildRunner running;
+    private volatile @Nullable StandaloneChildRunner running;
 
     private boolean endAwaited;
 
@@ -203,7 +203,7 @@ public final class ChildTestKit implements AutoCloseable {
     /**
      * Create a kit that calls a child's constructor. The kit supplies the
      * {@link io.processhub.State}, the {@link ChildContext}, its clock, and a template
-     * that sends messages. Pass any other parameters to {@link #with}.
+     * for messages and calls. Pass any other parameters to {@link #with}.
      * @param type the child's class
      * @param id the ID of the child
      * @param args the child's arguments, or {@code null} if it takes none
@@ -228,7 +228,8 @@ public final class ChildTestKit implements AutoCloseable {
 
     /**
      * Exchange messages with another kit and those connected to it, and use its clock.
-     * {@link #timePasses} on any of them delivers the messages of all.
+     * {@link #timePasses} on any of them delivers the messages of all. Their children can
+     * also call each other, once the called kit has been started.
      * @param other the other kit
      * @return this kit
      * @throws IllegalStateException if the child has already been started
@@ -250,7 +251,8 @@ public final class ChildTestKit implements AutoCloseable {
         }
         List<@Nullable Object> values = new ArrayList<>(this.dependencies);
         Collections.addAll(values, context, this.clock,
-                this.messages.template(this.spec.key(), ValueJson.of(this.modules), this::entityTypeOf));
+                this.messages.template(this.spec.key(), ValueJson.of(this.modules), this::entityTypeOf,
+                        this::connectedChild));
         values.add(((EarlyContext) context).state());
         Constructor<?> creator = BeanUtils.getResolvableConstructor(Objects.requireNonNull(this.type));
         return BeanUtils.instantiateClass(creator, Arrays.stream(creator.getParameterTypes())
@@ -262,9 +264,19 @@ public final class ChildTestKit implements AutoCloseable {
             .toArray());
     }
 
+    private StandaloneChildRunner connectedChild(ChildKey key) {
+        // A later kit with the same ID replaces an earlier one, as it does for messages.
+        return this.connected.stream()
+            .filter((kit) -> kit.running != null && kit.spec.key().equals(key))
+            .reduce((_, later) -> later)
+            .orElseThrow(() -> new IllegalStateException(
+                    "no connected kit runs the child '" + key + "' (expected: connect() and start() for its kit)"))
+            .running();
+    }
+
     private String entityTypeOf(Class<?> api) {
         return this.connected.stream()
-            .filter((kit) -> kit.type != null && api.isAssignableFrom(kit.type))
+            .filter((kit) -> kit.type != null && EntityKeys.isEntity(kit.spec.key()) && api.isAssignableFrom(kit.type))
             .map((kit) -> kit.spec.type())
             .findFirst()
             .orElse(api.getSimpleName());

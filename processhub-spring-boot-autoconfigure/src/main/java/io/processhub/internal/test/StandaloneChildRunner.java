@@ -532,8 +532,14 @@ public final class StandaloneChildRunner {
 
     /** Return a client proxy with options. A call is not retried, even with a key. */
     public <T> T client(Class<T> api, CallOptions options) {
-        return ChildClient.of(api, this.key, isEntity() ? options.withDeclaredExceptions() : options,
-                (_, method, args, timeout) -> call(method, args, timeout, options.idempotencyKey()), this.json);
+        return client(api, this.key, isEntity() ? options.withDeclaredExceptions() : options, (_) -> this, this.json);
+    }
+
+    /** Return a client that looks up its child at each call. */
+    static <T> T client(Class<T> api, ChildKey key, CallOptions options,
+            Function<ChildKey, StandaloneChildRunner> children, ValueJson json) {
+        return ChildClient.of(api, key, options, (child, method, args, timeout) -> children.apply(child)
+            .call(method, args, timeout, options.idempotencyKey()), json);
     }
 
     private CompletableFuture<@Nullable Object> call(ChildClient.Signature method, @Nullable Object[] args,

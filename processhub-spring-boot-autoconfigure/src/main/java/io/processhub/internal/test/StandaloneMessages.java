@@ -1,6 +1,5 @@
 package io.processhub.internal.test;
 
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -22,7 +21,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
-import io.processhub.Hub;
 import io.processhub.HubMessage;
 import io.processhub.MessagePause;
 import io.processhub.MessagePostponedException;
@@ -74,20 +72,18 @@ public final class StandaloneMessages implements MessageOutbox {
     }
 
     /**
-     * Return a template that supports only messages.
+     * Return a template that supports only messages and calls.
      * @param entityTypes returns the entity type that implements an interface
+     * @param children returns the child of a connected kit, or throws if there is none
      */
-    public ProcessHubTemplate template(ChildKey sender, ValueJson json, Function<Class<?>, String> entityTypes) {
+    public ProcessHubTemplate template(ChildKey sender, ValueJson json, Function<Class<?>, String> entityTypes,
+            Function<ChildKey, StandaloneChildRunner> children) {
         BiFunction<@Nullable Class<?>, String, ChildKey> keys = (api, id) -> (api != null)
                 ? EntityKeys.of(entityTypes.apply(api), id) : ChildKey.of(id);
         MessageEncoder encoder = new MessageEncoder(json, MessageSettings.DEFAULT.maxSize(),
                 (target, _) -> keys.apply(target.entity() ? target.api() : null, target.id()),
                 (receiver, name) -> TextDigest.hex(receiver.value(), name));
-        return new ProcessHubTemplate(
-                (Hub) Proxy.newProxyInstance(Hub.class.getClassLoader(), new Class<?>[] { Hub.class }, (_, _, _) -> {
-                    throw new IllegalStateException(
-                            "A ChildTestKit has no hub, and supports only the operations on messages. Pass a mock to with(), or use a ClusterTestKit.");
-                })) {
+        return new StandaloneTemplate(json, entityTypes, children) {
 
             @Override
             public String send(HubMessage message) {
