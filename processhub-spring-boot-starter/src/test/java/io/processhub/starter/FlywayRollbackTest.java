@@ -14,7 +14,10 @@ import io.processhub.support.TestDatabase;
 import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -22,6 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Migrates a database as the successive releases of an application do at startup. */
 @Tag("extended")
+@ExtendWith(OutputCaptureExtension.class)
 class FlywayRollbackTest {
 
     private static final String OWN = "classpath:db/application";
@@ -39,9 +43,14 @@ class FlywayRollbackTest {
     }
 
     @Test
-    void mySql() throws Exception {
+    void mySql(CapturedOutput output) throws Exception {
         try (TestDatabase server = TestDatabase.mySql()) {
             verify("mysql", server.url(), 3);
+
+            int before = output.getAll().length();
+            migrate(server.database(), OWN, "classpath:io/processhub/schema/mysql",
+                    "classpath:io/processhub/flyway/mysql");
+            assertThat(output.getAll().substring(before)).doesNotContain("already exists");
         }
     }
 

@@ -1,6 +1,8 @@
 -- A Flyway callback leaves no entry in the history, so a release without this location still starts.
 -- Flyway does not hold its lock during a callback, and several members may start at once.
 do get_lock('processhub_schema', 60);
+-- An existing table causes a note, which Flyway would log as a warning.
+set @processhub_notes = @@session.sql_notes, session sql_notes = 0;
 
 -- Creates all ProcessHub tables, or adds what an earlier version lacks. It can be run repeatedly.
 
@@ -145,4 +147,5 @@ execute processhub_on_timeout_rerun_after_backups_and_long_transactions;
 set session lock_wait_timeout = @processhub_lock_wait, @processhub_lock_wait = null;
 deallocate prepare processhub_on_timeout_rerun_after_backups_and_long_transactions;
 
+set session sql_notes = @processhub_notes, @processhub_notes = null;
 do release_lock('processhub_schema');

@@ -51,8 +51,15 @@ class SchemaScriptTest {
         return switch (vendor) {
             case "h2" -> script;
             case "postgresql" -> reason + unlessComplete(script);
-            default -> reason + "do get_lock('processhub_schema', 60);\n\n" + script
-                    + "\ndo release_lock('processhub_schema');\n";
+            default -> reason + """
+                    do get_lock('processhub_schema', 60);
+                    -- An existing table causes a note, which Flyway would log as a warning.
+                    set @processhub_notes = @@session.sql_notes, session sql_notes = 0;
+
+                    %s
+                    set session sql_notes = @processhub_notes, @processhub_notes = null;
+                    do release_lock('processhub_schema');
+                    """.formatted(script);
         };
     }
 
