@@ -122,10 +122,14 @@ public final class Job {
     private void enqueue(Long time) {
         if (this.scheduler != null && !this.running) {
             long number = this.entry + 1;
-            this.scheduler.at(time, () -> begin(number));
+            this.scheduler.at(time, () -> begin(number), () -> isCurrent(number));
             this.entry = number;
         }
         this.due = time;
+    }
+
+    private synchronized boolean isCurrent(long number) {
+        return this.scheduler != null && number == this.entry;
     }
 
     private void begin(long number) {

@@ -5,6 +5,7 @@ import java.util.concurrent.DelayQueue;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogThrottle;
@@ -45,7 +46,7 @@ public final class Scheduler implements AutoCloseable {
 
     private volatile boolean closed;
 
-    private record Entry(long due, long number, Runnable task) implements Delayed {
+    private record Entry(long due, long number, Runnable task, BooleanSupplier needed) implements Delayed {
 
         @Override
         public long getDelay(TimeUnit unit) {
@@ -67,7 +68,16 @@ public final class Scheduler implements AutoCloseable {
 
     /** Run a task once. It must not block. */
     public void after(Duration delay, Runnable task) {
-        at(Time.after(delay), task);
+        after(delay, task, () -> true);
+    }
+
+    /**
+     * Run a task once, unless it becomes obsolete. The task must still check that itself.
+     * @param needed called while this scheduler is idle; {@code false} discards the task,
+     * so that it does not keep the thread alive
+     */
+    public void after(Duration delay, Runnable task, BooleanSupplier needed) {
+        at(Time.after(delay), task, needed);
     }
 
     /** Return an executor that starts each task on a thread of its own after a delay. */
@@ -79,9 +89,9 @@ public final class Scheduler implements AutoCloseable {
         };
     }
 
-    synchronized void at(long due, Runnable task) {
+    synchronized void at(long due, Runnable task, BooleanSupplier needed) {
         if (!this.closed) {
-            this.queue.add(new Entry(due, ++this.entries, task));
+            this.queue.add(new Entry(due, ++this.entries, task, needed));
             if (!this.hasThread) {
                 Threads.platform(this.name).start(this::work);
                 this.hasThread = true;
@@ -95,12 +105,21 @@ public final class Scheduler implements AutoCloseable {
                 for (Entry next = take(); next != null && !this.closed; next = take()) {
                     next.task().run();
                 }
+                discardObsolete();
             }
             catch (InterruptedException | RuntimeException | Error ex) {
                 failed("run a delayed task", ex);
             }
         }
         while (keepsThread());
+    }
+
+    /** Holds no lock, because the owners of tasks hold theirs when they schedule. */
+    private void discardObsolete() {
+        for (Entry first = this.queue.peek(); first != null
+                && !first.needed().getAsBoolean(); first = this.queue.peek()) {
+            this.queue.remove(first);
+        }
     }
 
     private @Nullable Entry take() throws InterruptedException {
@@ -127,7 +146,7 @@ public final class Scheduler implements AutoCloseable {
         this.closed = true;
         this.queue.clear();
         this.queue.add(new Entry(Time.nanos(), 0, () -> {
-        }));
+        }, () -> true));
     }
 
 }

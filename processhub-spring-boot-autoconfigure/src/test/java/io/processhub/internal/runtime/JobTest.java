@@ -57,6 +57,18 @@ class JobTest {
         await().until(() -> this.runs.get() == 3);
     }
 
+    @Test
+    void canceledJobDoesNotKeepTheThreadAlive() {
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        Job job = Job.every(Duration.ofHours(1), "work", this.runs::incrementAndGet)
+            .start(this.scheduler, Duration.ofHours(1));
+        this.scheduler.after(Duration.ZERO, () -> thread.complete(Thread.currentThread()));
+
+        job.cancel();
+
+        await().until(() -> !thread.join().isAlive());
+    }
+
     /** Advance the time, and wait until the scheduler has begun what was due. */
     private void skip(Duration time) {
         CompletableFuture<Boolean> reached = new CompletableFuture<>();

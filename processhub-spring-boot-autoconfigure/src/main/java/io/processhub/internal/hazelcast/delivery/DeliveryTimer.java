@@ -40,8 +40,14 @@ final class DeliveryTimer {
     }
 
     private void schedule(long nanos) {
-        Scheduler.SHARED.after(Duration.ofNanos(nanos), this::checkDeadline);
+        Scheduler.SHARED.after(Duration.ofNanos(nanos), this::checkDeadline, this::remainsSet);
         this.set = true;
+    }
+
+    /** Give up the scheduled task if no delivery is in flight. */
+    private synchronized boolean remainsSet() {
+        this.set = !this.latest.isDone();
+        return this.set;
     }
 
     private void checkDeadline() {
