@@ -28,6 +28,7 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.DurableStateStore;
@@ -52,6 +53,9 @@ public final class Watches {
     private static final long READ_PAUSE = Duration.ofMillis(20).toNanos();
 
     private static final long POLL_INTERVAL = Duration.ofSeconds(1).toNanos();
+
+    /** How long the application has to close a watch whose client has left. */
+    private static final Duration CLOSE_GRACE = Duration.ofSeconds(5);
 
     private final StateReader reader;
 
@@ -266,6 +270,8 @@ public final class Watches {
 
         private volatile boolean closed;
 
+        private volatile boolean closedByApplication;
+
         Watcher(ChildKey key, Class<S> type, Listener<S> listener) {
             this.key = key;
             this.type = type;
@@ -289,17 +295,34 @@ public final class Watches {
                 this.listener.onState(state);
             }
             catch (Exception | Error ex) {
-                close();
+                end();
                 // An IOException is how a listener learns that its client has left.
                 if (!(ex instanceof IOException)) {
-                    Watches.this.warnings.warn("", "A watch of child {} has ended, because its listener failed.",
-                            this.key, ex);
+                    Scheduler.SHARED.after(CLOSE_GRACE, () -> warnUnlessClosed(ex), () -> !this.closedByApplication);
                 }
+                log.debug("The listener of a watch of child {} has thrown an exception.", this.key, ex);
+            }
+        }
+
+        /**
+         * An {@code SseEmitter} that has timed out or lost its client rejects states
+         * shortly before its completion callback closes the watch. That is no failure.
+         */
+        private void warnUnlessClosed(Throwable failure) {
+            if (!this.closedByApplication) {
+                Watches.this.warnings.warn(failure.getClass(),
+                        "A watch of child {} has ended, because its listener failed: {}", this.key,
+                        FailureText.withRoot(failure), failure);
             }
         }
 
         @Override
         public void close() {
+            this.closedByApplication = true;
+            end();
+        }
+
+        private void end() {
             this.closed = true;
             Subscription rest = Watches.this.subscriptions.computeIfPresent(this.key, (_, shared) -> {
                 shared.watchers.remove(this);
