@@ -23,7 +23,7 @@ public final class LogThrottle {
 
     private final Logger log;
 
-    private final Map<Integer, Pause> pauses = new HashMap<>();
+    private final Map<List<Object>, Pause> pauses = new HashMap<>();
 
     private record Pause(long end, int suppressed) {
     }
@@ -34,7 +34,7 @@ public final class LogThrottle {
 
     /** Return a subject that also distinguishes where an exception was thrown. */
     public static Object at(Object subject, Throwable failure) {
-        return List.of(subject, Arrays.hashCode(failure.getStackTrace()));
+        return List.of(subject, Arrays.asList(failure.getStackTrace()));
     }
 
     /** Log a warning unless it is suppressed, and return whether it was logged. */
@@ -61,7 +61,7 @@ public final class LogThrottle {
     }
 
     private synchronized @Nullable String admit(Object subject, String format) {
-        int key = List.of(subject, format).hashCode();
+        List<Object> key = List.of(subject, format);
         Pause last = this.pauses.get(key);
         if (last != null && !Time.hasPassed(last.end())) {
             this.pauses.put(key, new Pause(last.end(), last.suppressed() + 1));

@@ -56,7 +56,7 @@ public final class RepeatedFailures {
      */
     public boolean isFirst(ChildKey child, String type, String event, Throwable failure) {
         return isFirst(child, type, event, List.of(failure.getClass(), FailureText.root(failure).getClass(),
-                Arrays.hashCode(failure.getStackTrace())), FailureText.withRoot(failure));
+                Arrays.asList(failure.getStackTrace())), FailureText.withRoot(failure));
     }
 
     /**

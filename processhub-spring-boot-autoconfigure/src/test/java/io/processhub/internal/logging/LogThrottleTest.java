@@ -1,6 +1,7 @@
 package io.processhub.internal.logging;
 
 import java.time.Duration;
+import java.util.List;
 
 import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,19 @@ class LogThrottleTest {
                 (line) -> assertThat(line).endsWith("the strategy failed (999 similar failures suppressed)"),
                 (line) -> assertThat(line).endsWith("a timer failed"));
         assertThat(output).contains("attempt 0", "attempt 1000", "another one").doesNotContain("attempt 1001");
+    }
+
+    @Test
+    void subjectsAndStacksWithTheSameHashAreDistinct() {
+        LogThrottle log = new LogThrottle(EscapingLogger.of(getClass()));
+
+        for (String name : List.of("Aa", "BB")) {
+            Throwable failure = new IllegalStateException();
+            failure.setStackTrace(new StackTraceElement[] { new StackTraceElement("Feed", name, "Feed.java", 1) });
+            assertThat(log.warn(name, "Failed")).isTrue();
+            assertThat(log.warn(LogThrottle.at("", failure), "Failed")).isTrue();
+            assertThat(log.warn(LogThrottle.at("", failure), "Failed")).isFalse();
+        }
     }
 
 }
