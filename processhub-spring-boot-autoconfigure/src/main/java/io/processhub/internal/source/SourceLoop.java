@@ -320,10 +320,12 @@ final class SourceLoop {
             errors.addAll(result.errors());
             return result.updated().size();
         });
-        List<ChildSpec> missing = difference.missing()
-            .stream()
-            .filter((spec) -> this.permission.starts() || this.retyped.contains(spec.key()))
-            .toList();
+        List<ChildSpec> missing = new ArrayList<>();
+        for (ChildSpec spec : difference.missing()) {
+            if (this.permission.starts() || awaitsNewType(spec.key())) {
+                missing.add(spec);
+            }
+        }
         StartOptions options = StartOptions.defaults().checkExisting(false).logFailures(false);
         int started = inBatches(missing, (specs) -> this.operations.startAll(specs, options), (result) -> {
             errors.addAll(result.errors());
@@ -358,6 +360,19 @@ final class SourceLoop {
             .map((error) -> (error instanceof ChildError.NotStored) ? new Outcome(true, error.message())
                     : Outcome.UNFINISHED)
             .orElse(Outcome.APPLIED);
+    }
+
+    /**
+     * Return whether this loop has stopped a child to change its type. Another stop may
+     * have preceded that one, or followed a start whose outcome was unknown.
+     */
+    private boolean awaitsNewType(ChildKey key) throws InterruptedException {
+        if (this.retyped.contains(key) && result(this.hub.ended(key))
+            .filter((ending) -> !(Ending.SOURCE_PREFIX + this.name).equals(ending.by()))
+            .isPresent()) {
+            this.retyped.remove(key);
+        }
+        return this.retyped.contains(key);
     }
 
     /**

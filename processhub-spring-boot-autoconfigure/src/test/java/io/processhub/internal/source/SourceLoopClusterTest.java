@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import io.processhub.ChildProcess;
+import io.processhub.ChildRecord;
 import io.processhub.ChildSource;
 import io.processhub.ChildSpec;
 import io.processhub.Hub;
@@ -54,6 +55,45 @@ class SourceLoopClusterTest {
         }
     }
 
+    @Test
+    void childThatIsStoppedWhileItsTypeChangesStaysStopped() {
+        try (ClusterTestKit cluster = TestApplications.kit(Application.class).start(1)) {
+            ProcessHubTemplate hub = cluster.hub();
+            hub.start(ChildSpec.of("listed", "reader", null).metadata(ChildSource.METADATA, ChildSources.CONFIGURATION))
+                .join()
+                .orThrow();
+            PollPermission stopsFirst = new PollPermission() {
+
+                @Override
+                public boolean isHeld() {
+                    return true;
+                }
+
+                @Override
+                public boolean starts() {
+                    return false;
+                }
+
+                @Override
+                public boolean mayChange(ChildRecord row) {
+                    hub.stop("listed").join().orThrow();
+                    return true;
+                }
+
+            };
+            SourceLoop loop = listing(ChildSpec.of("listed", "writer", null), cluster.members().getFirst().context(),
+                    stopsFirst);
+            try {
+                await().until(() -> this.polls.get() >= 2);
+                poll(loop);
+                assertThat(hub.find("listed")).isEmpty();
+            }
+            finally {
+                loop.end();
+            }
+        }
+    }
+
     @Tag("extended")
     @Test
     void unlistedChildIsStoppedOnlyAfterItsMemberHasShutDown() {
@@ -75,12 +115,16 @@ class SourceLoopClusterTest {
     }
 
     private SourceLoop listing(ChildSpec spec, ApplicationContext context) {
+        return listing(spec, context, new PollerElection(context.getBean(Hub.class)).ofConfiguration(false));
+    }
+
+    private SourceLoop listing(ChildSpec spec, ApplicationContext context, PollPermission permission) {
         Hub hub = context.getBean(Hub.class);
         ChildSource source = () -> {
             this.polls.incrementAndGet();
             return Stream.of(spec);
         };
-        return new SourceLoop(ChildSources.CONFIGURATION, source, new PollerElection(hub).ofConfiguration(false), hub,
+        return new SourceLoop(ChildSources.CONFIGURATION, source, permission, hub,
                 context.getBean(ProcessHubTemplate.class), context.getBean(ChildTypes.class),
                 new SourceSettings(Duration.ofDays(1), 1, false, Duration.ofDays(1)), (event) -> {
                 });
