@@ -93,7 +93,9 @@ public final class StatusOverlayRegistry implements Hub.Registry {
 
     /** Return the first entities within the ranges of some members. */
     public List<ChildRecord> listInRanges(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
-        return this.entities.directory().list(members, filter);
+        // A stopped hub would not receive the responses of other members.
+        return this.entities.directory()
+            .list(this.entities.locator().gate().isListening() ? members : members.and(this.self::equals), filter);
     }
 
     @Override
