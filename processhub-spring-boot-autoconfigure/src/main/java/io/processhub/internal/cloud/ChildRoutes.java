@@ -23,7 +23,7 @@ import org.springframework.cloud.client.ServiceInstance;
 public record ChildRoutes(List<Hub> hubs) {
 
     public ChildRoutes {
-        hubs = List.copyOf(hubs);
+        hubs = (hubs instanceof CreatedHubs) ? hubs : List.copyOf(hubs);
     }
 
     /**

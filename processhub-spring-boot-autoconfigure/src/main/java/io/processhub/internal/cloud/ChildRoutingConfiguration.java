@@ -1,9 +1,8 @@
 package io.processhub.internal.cloud;
 
-import io.processhub.Hub;
 import io.processhub.cloud.ChildRoutingSupplier;
 
-import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
@@ -21,7 +20,7 @@ import org.springframework.core.env.Environment;
 public class ChildRoutingConfiguration {
 
     @Bean
-    static BeanPostProcessor processHubChildRouting(ObjectProvider<Hub> hubs, Environment environment) {
+    static BeanPostProcessor processHubChildRouting(BeanFactory beans, Environment environment) {
         String own = ServiceIds.own(environment);
         return new BeanPostProcessor() {
 
@@ -29,7 +28,7 @@ public class ChildRoutingConfiguration {
             public Object postProcessAfterInitialization(Object bean, String beanName) {
                 return (bean instanceof ServiceInstanceListSupplier supplier
                         && own.equalsIgnoreCase(supplier.getServiceId()) && !routes(supplier))
-                                ? new ChildRoutingSupplier(supplier, hubs.orderedStream().toList()) : bean;
+                                ? new ChildRoutingSupplier(supplier, new CreatedHubs(beans)) : bean;
             }
 
         };

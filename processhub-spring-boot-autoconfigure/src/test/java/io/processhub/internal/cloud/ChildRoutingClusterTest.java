@@ -31,6 +31,7 @@ import org.springframework.cloud.loadbalancer.core.DelegatingServiceInstanceList
 import org.springframework.cloud.loadbalancer.core.ServiceInstanceListSupplier;
 import org.springframework.cloud.loadbalancer.support.LoadBalancerClientFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.http.HttpHeaders;
@@ -76,6 +77,19 @@ class ChildRoutingClusterTest {
             .run((context) -> {
                 context.getBean(ProcessHubTemplate.class).start(sleeper("EUR/USD")).join().orThrow();
                 assertThat(reached(context, "feeds", "EUR/USD")).containsOnlyKeys(MEMBER, OTHER);
+            });
+    }
+
+    @Test
+    void requestDuringStartupDoesNotCreateTheHub() {
+        CloudContexts.withCloud()
+            .withUserConfiguration(EarlyCaller.class)
+            .withPropertyValues(CloudContexts.instance("feeds", 0, "127.0.0.1:8080", "${processhub.cluster.port}"))
+            .withPropertyValues(CloudContexts.instance("feeds", 1, "127.0.0.1:8081", "1"))
+            .run((context) -> {
+                assertThat(context.getBean(EarlyCaller.class).hubExisted).isFalse();
+                context.getBean(ProcessHubTemplate.class).start(sleeper("EUR/USD")).join().orThrow();
+                assertThat(reached(context, "feeds", "EUR/USD")).containsOnlyKeys(MEMBER);
             });
     }
 
@@ -165,6 +179,18 @@ class ChildRoutingClusterTest {
     private static ServiceInstanceListSupplier supplier(ApplicationContext context, String service) {
         return Objects.requireNonNull(context.getBean(LoadBalancerClientFactory.class)
             .getInstance(service, ServiceInstanceListSupplier.class));
+    }
+
+    /** Is created before the beans of the auto-configurations. */
+    static class EarlyCaller {
+
+        final boolean hubExisted;
+
+        EarlyCaller(ConfigurableApplicationContext context) {
+            assertThat(reached(context, "feeds", "EUR/USD")).containsOnlyKeys(MEMBER, OTHER);
+            this.hubExisted = context.getBeanFactory().containsSingleton("processHub");
+        }
+
     }
 
     /** Supplies no instances. */
