@@ -250,9 +250,8 @@ public final class ChildTestKit implements AutoCloseable {
             return this.constructor.apply(context);
         }
         List<@Nullable Object> values = new ArrayList<>(this.dependencies);
-        Collections.addAll(values, context, this.clock,
-                this.messages.template(this.spec.key(), ValueJson.of(this.modules), this::entityTypeOf,
-                        this::connectedChild));
+        Collections.addAll(values, context, this.clock, this.messages.template(this.spec.key(),
+                ValueJson.of(this.modules), this::entityTypeOf, this::connectedChild));
         values.add(((EarlyContext) context).state());
         Constructor<?> creator = BeanUtils.getResolvableConstructor(Objects.requireNonNull(this.type));
         return BeanUtils.instantiateClass(creator, Arrays.stream(creator.getParameterTypes())

@@ -61,6 +61,8 @@ final class CoordinatorParts {
 
     final ChildScan scan;
 
+    final FirstLoadRetries firstLoad;
+
     final Rebalancing rebalancing;
 
     final StalledChildren stalled;
@@ -140,6 +142,7 @@ final class CoordinatorParts {
                 new PausedChildren(member, this.children, this.roles, claims, this.migration));
         this.scan = new ChildScan(member, this.children, view, strategies, this.quorum.lease(),
                 this.migration::isMoving);
+        this.firstLoad = new FirstLoadRetries(member, retryDelay);
         this.stalled = new StalledChildren(member, this.children, this.registry, this.quorum, this.roles, this.limits);
         this.rebalancing = new Rebalancing(member, this.scan::isSettled, retryDelay);
     }

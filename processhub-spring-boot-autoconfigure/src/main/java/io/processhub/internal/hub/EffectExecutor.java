@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
@@ -279,6 +280,11 @@ final class EffectExecutor {
                 else {
                     log.debug("Failed to compare the local view with the registry; will retry: {}",
                             String.valueOf(failure));
+                }
+                // A canceled scan has been replaced by a later one.
+                if ((scanned != null) ? !scanned.complete()
+                        : failure != null && !(failure.getCause() instanceof CancellationException)) {
+                    this.view.post(new CoordinatorInput.ScanFailed(scan));
                 }
             });
     }

@@ -180,15 +180,24 @@ public sealed interface CoordinatorInput {
      * @param behind the keys whose records are newer in the local copy, or missing from
      * the map
      * @param expired the expired tombstones (records of stopped children) in the map
+     * @param complete {@code false} if the store has failed to load some records
      */
-    record Scanned(List<ChildRecord> newer, List<ChildKey> behind,
-            List<ChildRecord> expired) implements CoordinatorInput {
+    record Scanned(List<ChildRecord> newer, List<ChildKey> behind, List<ChildRecord> expired,
+            boolean complete) implements CoordinatorInput {
 
         public Scanned {
             newer = List.copyOf(newer);
             behind = List.copyOf(behind);
             expired = List.copyOf(expired);
         }
+
+        public Scanned(List<ChildRecord> newer, List<ChildKey> behind, List<ChildRecord> expired) {
+            this(newer, behind, expired, true);
+        }
+    }
+
+    /** A scan of the registry map has failed, entirely or for some records. */
+    record ScanFailed(Effect.ScanMap scan) implements CoordinatorInput {
     }
 
     /**

@@ -2,9 +2,11 @@ package io.processhub.internal.coordination;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 import io.processhub.ChildRecord;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;
 import io.processhub.synchronization.PubSub;
@@ -47,6 +49,22 @@ class PeriodicTasksTest {
             assertThat(this.one.take(Effect.ScanMap.class)).hasSize(1);
             this.one.takeAll();
         }
+    }
+
+    @Test
+    void repeatsAFailedFirstLoadWithGrowingDelays() {
+        CoordinatorInput failed = new CoordinatorInput.ScanFailed(new Effect.ScanMap(this.one.now(), Set.of()));
+        for (int seconds : List.of(1, 2)) {
+            this.one.receive(new CoordinatorInput.Scanned(List.of(), List.of(), List.of(), false), failed, failed);
+            this.one.tickAfter(Duration.ofSeconds(seconds).minusMillis(1));
+            assertThat(this.one.take(Effect.ScanMap.class)).isEmpty();
+            this.one.tickAfter(Duration.ofMillis(1));
+            assertThat(this.one.take(Effect.ScanMap.class)).hasSize(1);
+        }
+
+        this.one.receive(new CoordinatorInput.Scanned(List.of(), List.of(), List.of()), failed);
+        this.one.tickAfter(Duration.ofSeconds(4));
+        assertThat(this.one.take(Effect.ScanMap.class)).isEmpty();
     }
 
     @Test

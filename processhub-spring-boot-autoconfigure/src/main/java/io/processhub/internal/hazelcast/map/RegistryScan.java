@@ -52,6 +52,8 @@ final class RegistryScan {
 
     private final List<ChildRecord> expired = new ArrayList<>();
 
+    private boolean complete = true;
+
     RegistryScan(RegistryView view, long expiredBefore) {
         this.view = view;
         this.expiredBefore = expiredBefore;
@@ -75,7 +77,7 @@ final class RegistryScan {
             }
         }
         pending.forEach(Runnable::run);
-        return new CoordinatorInput.Scanned(this.newer, this.behind, this.expired);
+        return new CoordinatorInput.Scanned(this.newer, this.behind, this.expired, this.complete);
     }
 
     /**
@@ -94,7 +96,7 @@ final class RegistryScan {
                 }
             }
             catch (StoreRefusal ex) {
-                // The next scan tries again.
+                this.complete = false;
                 log.debug("Failed to load registry bucket {}: {}", number, ex.getMessage());
             }
         };
