@@ -250,9 +250,7 @@ final class MoveRequests {
         if (row == null || row.isRemoved() || row.isPaused()) {
             this.pinned.remove(key);
         }
-        if (row == null || row.isRemoved()) {
-            this.relocations.remove(key);
-        }
+        this.relocations.recordChanged(key, row);
         Map<Long, CoordinatorInput.Move> calls = this.pending.get(key);
         List<CoordinatorInput.Move> waiting = (calls == null) ? List.of() : List.copyOf(calls.values());
         waiting.forEach((call) -> {

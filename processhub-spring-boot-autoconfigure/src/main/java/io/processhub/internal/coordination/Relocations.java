@@ -6,11 +6,12 @@ import java.util.Set;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
-import io.processhub.Member;
+import io.processhub.Claim;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.RegistryView;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a child away from the member from which its restart policy has relocated it. The
@@ -62,7 +63,17 @@ final class Relocations {
         }
     }
 
-    void remove(ChildKey key) {
+    /** A child that is parked on another member has no reason to avoid this one. */
+void recordChanged(ChildKey key, @Nullable ChildRecord row) {
+if (row == null || row.isRemoved()) {
+remove(key);
+}
+else if (this.departed.containsKey(key) && row.claims().stream().anyMatch((claim) -> claim.state() == Claim.State.FAILED && !claim.member().equals(this.member.self()))) {
+cancelDeparture(key);
+}
+}
+
+private void remove(ChildKey key) {
         this.departed.remove(key);
         this.arrived.remove(key);
     }
@@ -75,25 +86,13 @@ final class Relocations {
     /** Handle a membership change, and return the children that remain pinned here. */
     Set<ChildKey> membersChanged() {
         this.departed.keySet().removeIf((key) -> this.view.find(key).isEmpty());
-        this.arrived.entrySet().removeIf((entry) -> release(entry.getKey(), entry.getValue()));
+        this.arrived.entrySet().removeIf((entry) -> mayMoveAgain(entry.getKey(), entry.getValue()));
         return this.arrived.keySet();
     }
 
-    /** Let a child move again if it has no reason to stay, and return whether it may. */
-    private boolean release(ChildKey key, MemberId failedOn) {
-        Member former = this.member.membership()
-            .staying()
-            .stream()
-            .filter((other) -> other.id().equals(failedOn))
-            .findFirst()
-            .orElse(null);
-        LocalChild child = this.children.get(key);
-        if (former != null && child != null && child.phase() == ChildPhase.PARKED) {
-            // The child fails here too, so the former member should no longer avoid it.
-            this.member.send(former.node(), new Message.MoveChild(key, child.epoch(), failedOn));
-            return true;
-        }
-        return former == null || child != null && !this.member.membership().self().canRun(child.spec());
+    private boolean mayMoveAgain(ChildKey key, MemberId failedOn) {
+LocalChild child = this.children.get(key);
+return this.member.membership().staying().stream().noneMatch((other) -> other.id().equals(failedOn)) || child != null && (child.phase() == ChildPhase.PARKED || !this.member.membership().self().canRun(child.spec()));
     }
 
 }
