@@ -64,16 +64,18 @@ final class Relocations {
     }
 
     /** A child that is parked on another member has no reason to avoid this one. */
-void recordChanged(ChildKey key, @Nullable ChildRecord row) {
-if (row == null || row.isRemoved()) {
-remove(key);
-}
-else if (this.departed.containsKey(key) && row.claims().stream().anyMatch((claim) -> claim.state() == Claim.State.FAILED && !claim.member().equals(this.member.self()))) {
-cancelDeparture(key);
-}
-}
+    void recordChanged(ChildKey key, @Nullable ChildRecord row) {
+        if (row == null || row.isRemoved()) {
+            remove(key);
+        }
+        else if (this.departed.containsKey(key) && row.claims()
+            .stream()
+            .anyMatch((claim) -> claim.state() == Claim.State.FAILED && !claim.member().equals(this.member.self()))) {
+            cancelDeparture(key);
+        }
+    }
 
-private void remove(ChildKey key) {
+    private void remove(ChildKey key) {
         this.departed.remove(key);
         this.arrived.remove(key);
     }
@@ -91,8 +93,10 @@ private void remove(ChildKey key) {
     }
 
     private boolean mayMoveAgain(ChildKey key, MemberId failedOn) {
-LocalChild child = this.children.get(key);
-return this.member.membership().staying().stream().noneMatch((other) -> other.id().equals(failedOn)) || child != null && (child.phase() == ChildPhase.PARKED || !this.member.membership().self().canRun(child.spec()));
+        LocalChild child = this.children.get(key);
+        return this.member.membership().staying().stream().noneMatch((other) -> other.id().equals(failedOn))
+                || child != null && (child.phase() == ChildPhase.PARKED
+                        || !this.member.membership().self().canRun(child.spec()));
     }
 
 }

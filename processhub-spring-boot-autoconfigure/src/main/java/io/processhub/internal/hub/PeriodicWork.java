@@ -174,9 +174,8 @@ final class PeriodicWork {
         HubView view = this.member.view();
         start(callers.job());
         start(Job.every(StallReports.INTERVAL, "report blocked and stalled children", stalls::report));
-        start(Job.every(HALF_SECOND, "start or remove schedules",
-                new ScheduleReconciler(this.member.self().application(), view::members, view.records(),
-                        this.member.requests(), this.member::isReady)));
+        start(Job.every(HALF_SECOND, "start schedules", new ScheduleReconciler(this.member.self().application(),
+                view::members, view.records(), this.member.requests(), this.member::isReady)));
         LoadSampling sampling = view.ownership().distribution().loadSampling();
         if (sampling != null) {
             start(Job.every(sampling.interval(), "measure the load",

@@ -130,7 +130,7 @@ class RelocationScenarioTest {
         start(new Divergence());
         failOn(this.banned);
         failOn(this.second);
-assertThat(this.second.running().keySet()).noneMatch(this.relocated::contains);
+        assertThat(this.second.running().keySet()).noneMatch(this.relocated::contains);
         join();
         assertThat(this.second.running().keySet()).noneMatch(this.relocated::contains);
         assertThat(this.banned.running()).isNotEmpty();
