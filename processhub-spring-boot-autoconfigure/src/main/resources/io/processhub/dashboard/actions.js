@@ -136,7 +136,7 @@ export const pauseMessages = (context, messages) => offer(context, "Pause", `mes
   if (await ask(`Pause the messages of ${selection(messages)}?`, "Running messages end, and new ones wait. The pause survives deployments.", "Pause",
     h("label", {}, "Duration", duration))) {
     perform(context, "pause-messages", { ...selector(messages), duration: duration.value || undefined },
-      (pause) => `Paused the messages of ${selection(messages)}. ${pause.warning ?? ""}`);
+      () => `Paused the messages of ${selection(messages)}.`);
   }
 });
 

@@ -43,7 +43,6 @@ const limits = (context, found) => card("limits", "Limits", null, table([
 ], found, ({ name }) => name));
 
 const pauses = (context, found) => card("pauses", "Pauses", h("span", { class: "quiet" }, count(found.count, "pause")),
-  found.pauses[0].warning && h("p", { class: "notice bad" }, found.pauses[0].warning),
   table([
     ["Messages of", (pause) => selection(pause), "lead wide"],
     ["Set by", ({ by, since }) => [by, h("small", {}, relativeTime(since))], "lead"],

@@ -164,7 +164,6 @@ class FindingMonitorsTest extends OneMemberTest {
         problem(this.api.delete("/cluster"), 405, "Method 'DELETE' is not supported");
         problem(this.api.post("/actuator/processhub/uptime-monitor/stop", "application/json", "{\"id\":"), 400,
                 "body: invalid JSON: Unexpected end-of-input");
-        assertThat(this.api.post("/internal/results", "application/json", "[\"unknown\"]").text()).isEqualTo("{}");
     }
 
     private String many(int count) {

@@ -9,7 +9,6 @@ import java.util.Map;
 import io.processhub.MessagePause;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubOperations;
-import io.processhub.internal.message.MessagePauses;
 import org.jspecify.annotations.Nullable;
 
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
@@ -28,15 +27,14 @@ public record MessagePauseOperations(OperatedHub hub) {
     public record Page(List<Row> pauses, int count) implements OperationResponseBody {
     }
 
-    /** One pause, and a warning if some members ignore it. */
+    /** One pause. */
     public record Row(@Nullable String type, @Nullable String limit, @Nullable String group, String by, Instant since,
-            @Nullable Instant until, @Nullable String warning) implements OperationResponseBody {
+            @Nullable Instant until) implements OperationResponseBody {
     }
 
     private Row rowOf(MessagePause pause) {
         MessageSelector messages = pause.messages();
-        return new Row(messages.type(), messages.limit(), messages.group(), pause.by(), pause.since(), pause.until(),
-                this.hub.hub().messages().limits().hasEarlierVersion() ? MessagePauses.IGNORED : null);
+        return new Row(messages.type(), messages.limit(), messages.group(), pause.by(), pause.since(), pause.until());
     }
 
     public Page list() {

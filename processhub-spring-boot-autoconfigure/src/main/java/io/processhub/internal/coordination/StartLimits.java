@@ -109,11 +109,8 @@ final class StartLimits {
         Map<String, Duration> intervals = new TreeMap<>();
 
         for (Member present : this.member.membership().members()) {
-            Objects.requireNonNullElse(announcedBy(present.id()), Map.<String, Duration>of())
-                .forEach((type, interval) -> {
-                    intervals.merge(type, interval, (one, other) -> (one.compareTo(other) > 0) ? one : other);
-
-                });
+            announcedBy(present.id()).forEach((type, interval) -> intervals.merge(type, interval,
+                    (one, other) -> (one.compareTo(other) > 0) ? one : other));
         }
         intervals.forEach((type, interval) -> update(this.limits.computeIfAbsent(type, (_) -> new Limit()), interval,
                 issuerOf(type)));
@@ -131,14 +128,13 @@ final class StartLimits {
         return this.member.membership()
             .members()
             .stream()
-            .filter((present) -> announcedBy(present.id()) != null)
             .min(Comparator.comparing(Member::isLeaving)
-                .thenComparing((present) -> !Objects.requireNonNull(announcedBy(present.id())).containsKey(type)))
+                .thenComparing((present) -> !announcedBy(present.id()).containsKey(type)))
             .orElseThrow();
     }
 
-    private @Nullable Map<String, Duration> announcedBy(MemberId id) {
-        return this.member.membership().profile(id).startIntervals();
+    private Map<String, Duration> announcedBy(MemberId id) {
+        return Objects.requireNonNullElse(this.member.membership().profile(id).startIntervals(), Map.of());
     }
 
     private void update(Limit limit, Duration interval, Member issuer) {
@@ -230,7 +226,7 @@ final class StartLimits {
         }
         limit.spare--;
         Member receiver = this.member.membership().findUp(target);
-        if (receiver != null && announcedBy(target) != null) {
+        if (receiver != null) {
             this.moving.computeIfAbsent(receiver.node(), (_) -> new ArrayList<>()).add(child.key());
         }
         return true;

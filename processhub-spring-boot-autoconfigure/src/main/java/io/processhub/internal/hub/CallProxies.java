@@ -20,9 +20,7 @@ import io.processhub.MessageSelector;
 import io.processhub.ProcessHubOperations;
 import io.processhub.StateWatch;
 import io.processhub.StoredEntities;
-import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.mailbox.HubCommand;
-import io.processhub.internal.message.MessagePauses;
 import io.processhub.internal.message.PauseSet;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.TypedEntities;
@@ -33,7 +31,6 @@ import io.processhub.internal.type.ChildClient;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 import org.springframework.aop.support.AopUtils;
 import org.springframework.core.ResolvableType;
@@ -46,8 +43,6 @@ import org.springframework.util.function.SingletonSupplier;
  * again.
  */
 record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
-
-    private static final Logger log = EscapingLogger.of(CallProxies.class);
 
     private static final ChildClient.Signature DELETE = HubCommand.DELETE.signature(void.class);
 
@@ -172,9 +167,6 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                     ? PauseSet.Source.OPERATOR : PauseSet.Source.APPLICATION);
         this.hub
             .logRequest("pause the messages of " + messages + ((duration != null) ? " until " + pause.until() : ""));
-        if (this.hub.messages().limits().hasEarlierVersion()) {
-            log.warn("The messages of {} are paused. {}", messages, MessagePauses.IGNORED);
-        }
         return pause;
     }
 

@@ -141,10 +141,10 @@ final class Control implements Participation {
         }
     }
 
-    /** Snapshot c429e318 announces the same protocol, and differs only in its hello. */
+    /** Snapshot c212cecf announces the same protocol, and differs only in its hello. */
     void checkVersion(Message.Hello hello) {
-        if (!hello.profile().hostsRanges() && this.unsupported.add(hello.member().name())) {
-            log.error("Member {} runs a version of ProcessHub that is older than snapshot c212cecf, and cannot share a"
+        if (hello.profile().limits() == null && this.unsupported.add(hello.member().name())) {
+            log.error("Member {} runs a version of ProcessHub that is older than snapshot 1193e669, and cannot share a"
                     + " cluster with this version. Stop it now.", hello.member().name());
         }
     }
@@ -153,8 +153,8 @@ final class Control implements Participation {
         if (!this.unsupported.isEmpty()) {
             stop(Duration.ZERO);
             throw new HubStartException("The members " + this.unsupported
-                    + " run a version of ProcessHub that is older than snapshot c212cecf, and cannot share a cluster with this version.",
-                    "Upgrade all members to snapshot c212cecf first, or stop them all before you start this version.");
+                    + " run a version of ProcessHub that is older than snapshot 1193e669, and cannot share a cluster with this version.",
+                    "Upgrade all members to snapshot 1193e669 first, or stop them all before you start this version.");
         }
     }
 

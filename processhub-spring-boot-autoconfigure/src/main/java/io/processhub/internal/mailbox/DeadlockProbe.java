@@ -16,8 +16,7 @@ import java.util.stream.Collectors;
  * deadlocked.
  * <p>
  * The probe is sent as a call to a reserved method, with its data in the call's context
- * entries. A member that runs an older version of ProcessHub rejects that method, so a
- * deadlock that involves such a member ends with a timeout.
+ * entries.
  *
  * @param hops the calls on the probe's path, starting with the call for which the probe
  * was sent

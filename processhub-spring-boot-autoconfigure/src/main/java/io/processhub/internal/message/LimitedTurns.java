@@ -29,8 +29,7 @@ import io.processhub.internal.time.Time;
 /**
  * Executes the turns that a {@link LimitDispatcher} offers to this member's receivers,
  * one message each. This member takes the permits itself, so the limits also hold while
- * the dispatcher changes, or beside a member of an earlier version. Thread-safe; never
- * blocks.
+ * the dispatcher changes. Thread-safe; never blocks.
  */
 final class LimitedTurns {
 

@@ -100,7 +100,7 @@ public final class MessageLimits {
                         receiver.name(), type, Suggestion.didYouMean(type, known))));
     }
 
-    /** Record a member's limits, which are {@code null} if it has an earlier version. */
+    /** Record a member's limits, which are {@code null} if it is unsupported. */
     public synchronized void introduced(MemberId member, LimitMessage.@Nullable Limits limits) {
         if (limits != null && !limits.limits().equals(this.announced.putLast(member, limits.limits()))) {
             this.view = new View(null, this.view.limits());
@@ -142,15 +142,6 @@ public final class MessageLimits {
      */
     public List<String> typesOf(String limit) {
         return current().require(limit).types();
-    }
-
-    /**
-     * Return whether a member has an earlier version, which knows neither groups nor
-     * pauses.
-     */
-    public boolean hasEarlierVersion() {
-        ClusterLimits limits = current();
-        return limits.nodes().size() < limits.members().size();
     }
 
     /**

@@ -43,8 +43,6 @@ public final class MessagePauses {
      */
     private static final Duration VALIDITY = Duration.ofMillis(500);
 
-    public static final String IGNORED = "Some members run an earlier version of ProcessHub, which ignores pauses. Their children still receive these messages.";
-
     private final Supplier<MessageStore> store;
 
     private final InstantSource clock;

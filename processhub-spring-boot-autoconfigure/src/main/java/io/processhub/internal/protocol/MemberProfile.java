@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * name
  * @param pause the latest request to pause or resume moves that the member knows, or
  * {@code null} if it is unknown
- * @param hostsRanges {@code true} in every supported version
+ * @param hostsRanges always {@code true}; snapshot 1193e669 rejects a member without it
  * @param startIntervals the time between two starts for each child type that the member
- * limits, or {@code null} if its version has no start limits
- * @param limits its limits of messages, or {@code null} if its version has no dispatcher
+ * limits, or {@code null} if its version is unsupported
+ * @param limits its limits of messages, or {@code null} if its version is unsupported
  */
 public record MemberProfile(Map<String, String> settings, @Nullable MovePause pause, boolean hostsRanges,
         @Nullable Map<String, Duration> startIntervals, LimitMessage.@Nullable Limits limits) {

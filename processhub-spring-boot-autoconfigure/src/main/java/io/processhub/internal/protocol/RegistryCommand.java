@@ -212,16 +212,14 @@ public sealed interface RegistryCommand {
     }
 
     /**
-     * Changes a child's spec, except for its type. The members that run the child notice
-     * the change the next time that they check the child against its record.
+     * Changes a child's spec, except for its type and its pause. The members that run the
+     * child notice the change the next time that they check the child against its record.
      *
      * @param revision the new revision of the spec. It must be greater than the revision
      * that the sender knows. It must also be at least the current time in milliseconds
      * since 1970, so that the more recent change wins if both sides of a partition
      * changed the spec.
-     * @param keepsPause whether the record's pause entries are retained. It is
-     * {@code false} in commands from versions without pauses, which expect to get exactly
-     * their spec back.
+     * @param keepsPause always {@code true}; snapshot 1193e669 still reads it
      */
     record ChangeSpec(ChildSpec spec, long revision, boolean keepsPause) implements RegistryCommand {
 
@@ -240,7 +238,7 @@ public sealed interface RegistryCommand {
                     || !current.spec().type().equals(this.spec.type())) {
                 return current;
             }
-            ChildSpec next = this.keepsPause ? current.withOwnPause(this.spec) : this.spec;
+            ChildSpec next = current.withOwnPause(this.spec);
             return next.equals(current.spec()) ? current : withSpec(current, next, this.revision);
         }
 
@@ -278,7 +276,7 @@ public sealed interface RegistryCommand {
      * child.
      *
      * @param now the current time in milliseconds since 1970; must not be 0
-     * @param ending the reason, or {@code null} in commands from versions that store none
+     * @param ending the reason, or {@code null} if it is unknown
      */
     record Remove(ChildKey key, long now, @Nullable Ending ending) implements RegistryCommand {
 
@@ -297,7 +295,7 @@ public sealed interface RegistryCommand {
      *
      * @param startId the ID of the start request
      * @param now the current time in milliseconds since 1970; must not be 0
-     * @param ending the reason, or {@code null} in commands from versions that store none
+     * @param ending the reason, or {@code null} if it is unknown
      */
     record Withdraw(ChildKey key, long startId, long now, @Nullable Ending ending) implements RegistryCommand {
 
@@ -315,7 +313,7 @@ public sealed interface RegistryCommand {
      *
      * @param epoch the epoch of the claim
      * @param now the current time in milliseconds since 1970; must not be 0
-     * @param ending the reason, or {@code null} in commands from versions that store none
+     * @param ending the reason, or {@code null} if it is unknown
      */
     record Complete(ChildKey key, MemberId member, long epoch, long now,
             @Nullable Ending ending) implements RegistryCommand {

@@ -42,7 +42,7 @@ public sealed interface VotingMessage extends Message {
      * children
      * @param changes the epochs of the held children, with 0 for released ones
      * @param lease the sender's lease duration, if it waits that long after evicting a
-     * member; earlier versions do not
+     * member, as it does under an arbiter
      * @param extension the longer lease that the sender needs because it is slow, or zero
      * @param awaitsArbiter whether the sender could not vote yet if it became a voter,
      * because it has not read the arbiter's record

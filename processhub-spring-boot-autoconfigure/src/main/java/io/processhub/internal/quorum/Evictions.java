@@ -21,7 +21,7 @@ final class Evictions {
 
     /**
      * How long an evicted member waits for a response, as a percentage of the lease
-     * duration. Voters of an earlier version evict a member without removing it.
+     * duration.
      */
     private static final int RESPONSE_PERCENT = 60;
 

@@ -152,7 +152,7 @@ public final class Lease {
         return this.member.now().isBefore(this.until);
     }
 
-    /** Return whether a voter has a version that waits after evicting a member. */
+    /** Return whether a voter has reported how long it waits after an eviction. */
     boolean awaitsEvicted(MemberId voter) {
         Peer peer = this.peers.get(voter);
         return peer != null && peer.awaitsEvicted;

@@ -73,9 +73,7 @@ public sealed interface StateCommand extends StateQueue.Command {
             this(key, epoch, 0);
         }
 
-        /**
-         * Return a command that only reads, in a form that earlier versions understand.
-         */
+        /** Return a command that only reads. */
         public static Forget check(ChildKey key) {
             return new Forget(key, -1);
         }

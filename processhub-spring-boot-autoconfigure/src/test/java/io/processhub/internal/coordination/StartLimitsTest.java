@@ -147,7 +147,7 @@ class StartLimitsTest {
     }
 
     @Test
-    void memberOfAnEarlierReleaseReceivesChildrenButNoNewMessages() {
+    void moveToAMemberWithoutTheLimitNeedsAPermit() {
         ChildSpec moving = OWN.stream()
             .filter(CoordinatorHarness.ownedBy(C, 40, A, B, C)::contains)
             .findFirst()
@@ -155,15 +155,14 @@ class StartLimitsTest {
         assign(moving, null);
         permit(1);
         this.one.nodes(C, A, B);
-        this.one.receive(
-                new Message.Hello(C, true, false, false, true, new MemberProfile(Map.of(), null, true, null, null)));
+        this.one.receive(new Message.Hello(C, true, false, false, true,
+                new MemberProfile(Map.of(), null, true, Map.of(), null)));
         assertThat(this.one.take(Effect.StopChild.class)).as("before the move has a permit").isEmpty();
         permit(1);
         assertThat(this.one.endStopped()).hasSize(1);
         this.one.completeMapCalls();
         assertThat(this.one.claimInMap(moving).member()).isEqualTo(C.id());
         assertThat(this.one.sent(C, Message.StartPermitRequest.class)).isEmpty();
-        assertThat(this.one.sent(C, Message.PermittedMoves.class)).isEmpty();
     }
 
     private void assign(ChildSpec spec, String error) {

@@ -139,8 +139,6 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
     public void purgeDeletions(Instant before) {
         for (ChildKey key : this.map.findDeletions(before.toEpochMilli())) {
             StoredState entry = peek(key);
-            // Name the entry's epoch, which is the only condition that earlier versions
-            // check.
             if (entry != null && !StateCopy.of(entry).hasContent()) {
                 send(new StateCommand.Forget(key, entry.epoch(), before.toEpochMilli()), false).join();
             }

@@ -67,7 +67,7 @@ public final class ClusterRecovery {
         return member.getAttribute(CALL_ONLY) != null;
     }
 
-    /** Return whether a member runs this class, which earlier versions lack. */
+    /** Return whether a member runs this class, because ProcessHub has started it. */
     public static boolean runsOn(Member member) {
         return member.getAttribute(KEY) != null;
     }

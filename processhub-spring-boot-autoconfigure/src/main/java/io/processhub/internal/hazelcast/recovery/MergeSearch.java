@@ -28,8 +28,8 @@ final class MergeSearch {
     private static final long RETENTION = Duration.ofMinutes(10).toNanos();
 
     /**
-     * How long the selected side waits for the other one to merge. That side may run an
-     * earlier version, or have been selected for another hub.
+     * How long the selected side waits for the other one to merge. That side may have
+     * been started by the application, or selected for another hub.
      */
     private static final long PATIENCE = Duration.ofSeconds(9).toNanos();
 
