@@ -141,7 +141,7 @@ final class CallLanes implements CallReplies {
             if (!lane.isReady(now)) {
                 return;
             }
-            step(key, lane, now);
+            sendOrHold(key, lane, now);
         }
     }
 
@@ -150,17 +150,17 @@ final class CallLanes implements CallReplies {
      * calls, they wait here for a start request.
      */
     private CallRoutes.Route route(ChildKey key, CallLane lane) {
-        if (this.routes.rejoining().getAsBoolean()) {
+        if (this.routes.holdsCalls()) {
             return new CallRoutes.Route.Held(
                     "this member is not in contact with the cluster yet, or was paused or cut off");
         }
         CallRoutes.Route route = this.routes.find(key, lane.hint());
         MemberId owner = (route instanceof CallRoutes.Route.Unknown && !lane.isRedirected())
-                ? this.routes.activatingMember().apply(key) : null;
+                ? this.routes.activatingMember(key) : null;
         return (owner != null) ? new CallRoutes.Route.To(owner) : route;
     }
 
-    private void step(ChildKey key, CallLane lane, long now) {
+    private void sendOrHold(ChildKey key, CallLane lane, long now) {
         switch (route(key, lane)) {
             case CallRoutes.Route.To to -> {
                 this.registryLookups.remove(key);
@@ -193,7 +193,7 @@ final class CallLanes implements CallReplies {
      */
     private void activate(ChildKey key, CallLane lane) {
         if (lane.beginActivation()) {
-            this.routes.activator().apply(key).whenComplete((claim, failure) -> {
+            this.routes.activate(key).whenComplete((claim, failure) -> {
                 // After a failure, the calls stay queued, and sweep() requests the
                 // activation again.
                 lane.endActivation(claim, (failure != null) ? FailureText.withRoot(failure) : null);
@@ -204,7 +204,7 @@ final class CallLanes implements CallReplies {
 
     private void queryRegistry(ChildKey key, CallLane lane, long now) {
         CompletableFuture<@Nullable ChildRecord> answer = this.registryLookups.computeIfAbsent(key,
-                (unknownKey) -> this.routes.registry().apply(unknownKey).toCompletableFuture());
+                (unknownKey) -> this.routes.readRecord(unknownKey).toCompletableFuture());
         lane.hold("the child is not in this member's view, and the registry has not responded", now);
         if (!answer.isDone()) {
             return;
@@ -237,7 +237,7 @@ final class CallLanes implements CallReplies {
      */
     void sweep() {
         long now = Time.nanos();
-        boolean quorum = this.routes.quorum().getAsBoolean();
+        boolean quorum = this.routes.hasQuorum();
         this.lanes.forEach((key, lane) -> {
             lane.abandonedByRejoining()
                 .forEach((call) -> call.fail(Reason.MEMBER_GONE,

@@ -2,9 +2,6 @@ package io.processhub.internal.call;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -15,24 +12,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the target member of a call from this member's view of the registry.
- *
- * @param self this member
- * @param records returns the record of a child, or that of an entity's range
- * @param members supplies the current members
- * @param quorum whether this member has a quorum
- * @param registry reads a record from the registry map, because a caller may learn of a
- * new child before the local view does
- * @param activator activates an entity; returns the entity's claim if the local view
- * might not contain it yet
- * @param activatingMember returns the other member that activates an entity when it
- * receives a call, or {@code null} if this member has to send a start request
- * @param rejoining tests whether the view may be outdated after a pause or an eviction
  */
-public record CallRoutes(MemberId self, Function<ChildKey, @Nullable ChildRecord> records,
-        Supplier<List<Member>> members, BooleanSupplier quorum,
-        Function<ChildKey, CompletionStage<@Nullable ChildRecord>> registry,
-        Function<ChildKey, CompletionStage<@Nullable Claim>> activator,
-        Function<ChildKey, @Nullable MemberId> activatingMember, BooleanSupplier rejoining) {
+public interface CallRoutes {
+
+    MemberId self();
+
+    List<Member> members();
+
+    boolean hasQuorum();
+
+    /** Return whether calls wait, because the other members may have removed this one. */
+    boolean holdsCalls();
+
+    /** Return the record of a child, or that of an entity's range. */
+    @Nullable ChildRecord recordOf(ChildKey key);
+
+    /** Read the registry map, because a caller may learn of a child before the view. */
+    CompletionStage<@Nullable ChildRecord> readRecord(ChildKey key);
+
+    /** Activate an entity, and return its claim if the view might not have it yet. */
+    CompletionStage<@Nullable Claim> activate(ChildKey entity);
+
+    /** Return the other member that activates an entity when it is called, if any. */
+    @Nullable MemberId activatingMember(ChildKey key);
 
     /** The result of routing a call. */
     sealed interface Route {
@@ -63,8 +65,8 @@ public record CallRoutes(MemberId self, Function<ChildKey, @Nullable ChildRecord
      * Find the route to a child.
      * @param hint the child's claim according to another member, or {@code null}
      */
-    Route find(ChildKey key, @Nullable Claim hint) {
-        ChildRecord row = this.records.apply(key);
+    default Route find(ChildKey key, @Nullable Claim hint) {
+        ChildRecord row = recordOf(key);
         if (hint != null && (row == null || hint.epoch() > row.epoch())) {
             return to(hint);
         }
@@ -85,13 +87,13 @@ public record CallRoutes(MemberId self, Function<ChildKey, @Nullable ChildRecord
     }
 
     /** Return whether the local view shows the child on this member. */
-    boolean isLocal(ChildKey key) {
-        return find(key, null) instanceof Route.To to && to.member().equals(this.self);
+    default boolean isLocal(ChildKey key) {
+        return find(key, null) instanceof Route.To to && to.member().equals(self());
     }
 
     /** Return the members that hold a replica of the child, oldest claim first. */
-    List<MemberId> replicas(ChildKey key) {
-        ChildRecord row = this.records.apply(key);
+    default List<MemberId> replicas(ChildKey key) {
+        ChildRecord row = recordOf(key);
         return (row == null || row.isRemoved() || row.isPaused()) ? List.of()
                 : row.claims().stream().map(Claim::member).toList();
     }
@@ -101,16 +103,16 @@ public record CallRoutes(MemberId self, Function<ChildKey, @Nullable ChildRecord
                 "the child's member " + claim.member() + " is down, and no other member has taken over yet");
     }
 
-    boolean isMember(MemberId member) {
-        return member.equals(this.self) || node(member) != null;
+    default boolean isMember(MemberId member) {
+        return member.equals(self()) || node(member) != null;
     }
 
     /**
      * Return the identifier to which cluster messages for a member are sent, or {@code
      * null} if the member is not in the hub.
      */
-    @Nullable String node(MemberId id) {
-        for (Member member : this.members.get()) {
+    default @Nullable String node(MemberId id) {
+        for (Member member : members()) {
             if (member.id().equals(id)) {
                 return member.node();
             }

@@ -44,7 +44,7 @@ public record CallerContext(ChildObserver observer, boolean authenticates,
     }
 
     @Override
-    public @Nullable EndCallback begin(String hubId, Step step, ChildSpec spec) {
+    public @Nullable EndCallback begin(String hubId, LifecycleStep step, ChildSpec spec) {
         return this.observer.begin(hubId, step, spec);
     }
 

@@ -138,21 +138,25 @@ public final class IncomingCalls {
             calls.forEach((call) -> call.reply(new CallResult.Shared(null)));
         }
         else if (inactive) {
-            // The caller sends no further batch until this one is accepted or returned.
-            this.activating.incrementAndGet();
-            this.activator.activate(key, !uncalled).whenComplete((_, failure) -> {
-                if (failure instanceof RejectedExecutionException) {
-                    calls.forEach((call) -> call.fail(ChildCallException.Reason.OVERLOADED,
-                            "The call was rejected and not executed. " + failure.getMessage()));
-                }
-                else {
-                    deliver(caller, key, batch, round, calls, replies);
-                }
-            }).whenComplete((_, _) -> this.activating.decrementAndGet());
+            activateAndDeliver(key, !uncalled, calls, () -> deliver(caller, key, batch, round, calls, replies));
         }
         else {
             deliver(caller, key, batch, round, calls, replies);
         }
+    }
+
+    /** The caller sends no further batch until this one is accepted or returned. */
+    private void activateAndDeliver(ChildKey entity, boolean called, List<IncomingCall> calls, Runnable delivery) {
+        this.activating.incrementAndGet();
+        this.activator.activate(entity, called).whenComplete((_, failure) -> {
+            if (failure instanceof RejectedExecutionException) {
+                calls.forEach((call) -> call.fail(ChildCallException.Reason.OVERLOADED,
+                        "The call was rejected and not executed. " + failure.getMessage()));
+            }
+            else {
+                delivery.run();
+            }
+        }).whenComplete((_, _) -> this.activating.decrementAndGet());
     }
 
     private void deliver(MemberId caller, ChildKey key, long batch, long round, List<IncomingCall> calls,

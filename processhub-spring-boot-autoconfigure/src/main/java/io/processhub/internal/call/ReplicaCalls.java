@@ -61,7 +61,7 @@ final class ReplicaCalls implements CallReplies {
             return;
         }
         CallLane.Batch batch = new CallLane.Batch(member, number, 0, Map.of(number, call));
-        if (!this.delayed.isEmpty() || this.routes.rejoining().getAsBoolean()) {
+        if (!this.delayed.isEmpty() || this.routes.holdsCalls()) {
             this.delayed.add(batch);
         }
         else {
@@ -89,7 +89,7 @@ final class ReplicaCalls implements CallReplies {
             }
         });
         this.delayed.removeIf((batch) -> !this.open.containsKey(batch.number()));
-        while (!this.delayed.isEmpty() && !this.routes.rejoining().getAsBoolean()) {
+        while (!this.delayed.isEmpty() && !this.routes.holdsCalls()) {
             // The batch stays in the queue until it is sent, so that no new call
             // overtakes it.
             try {

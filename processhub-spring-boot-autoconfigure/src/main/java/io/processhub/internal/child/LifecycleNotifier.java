@@ -30,7 +30,7 @@ final class LifecycleNotifier {
     }
 
     void starting() {
-        this.start = this.observer.begin(this.hubId, ChildObserver.Step.START, this.spec);
+        this.start = this.observer.begin(this.hubId, ChildObserver.LifecycleStep.START, this.spec);
     }
 
     void started(@Nullable Throwable failure) {
@@ -41,7 +41,7 @@ final class LifecycleNotifier {
 
     synchronized void stopping() {
         if (this.stop == null && !this.ended) {
-            this.stop = this.observer.begin(this.hubId, ChildObserver.Step.STOP, this.spec);
+            this.stop = this.observer.begin(this.hubId, ChildObserver.LifecycleStep.STOP, this.spec);
         }
     }
 

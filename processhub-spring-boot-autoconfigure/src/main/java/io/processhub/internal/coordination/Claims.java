@@ -1,7 +1,7 @@
 package io.processhub.internal.coordination;
 
 import java.util.List;
-import java.util.Set;
+import java.util.OptionalLong;
 
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
@@ -24,14 +24,13 @@ record Claims(LocalMember member, LocalChildren children, MapCalls calls, Strate
             return;
         }
         long next = DurableRecords.nextEpoch(row, this.member.freshEpoch());
-        long epoch = this.roles.epochFor(row.key(), role, row.epoch(), next);
-        if (epoch == 0) {
-            return;
+        OptionalLong granted = this.roles.requestEpoch(row.key(), role, row.epoch(), next);
+        if (granted.isPresent()) {
+            this.calls.add(new RegistryCommand.Take(row.key(), row.epoch(), this.roles.departedHolders(row),
+                    this.member.self(), role, this.strategies.copies(), granted.getAsLong(),
+                    this.quarantine.markForTakeover(row)));
+            this.quarantine.recordTakeover(row);
         }
-        Set<MemberId> gone = this.roles.departedHolders(row);
-        this.calls.add(new RegistryCommand.Take(row.key(), row.epoch(), gone, this.member.self(), role,
-                this.strategies.copies(), epoch, this.quarantine.markForTakeover(row)));
-        this.quarantine.recordTakeover(row);
     }
 
     /**
@@ -57,10 +56,12 @@ record Claims(LocalMember member, LocalChildren children, MapCalls calls, Strate
             return;
         }
         MemberId target = Roles.ownerWithoutClaim(row, owners);
-        long epoch = (target == null) ? 0 : this.roles.epochForTransfer(row, claim.role(), target);
-        if (target == null || epoch > 0) {
-            transfer(row, claim, target, epoch);
+        if (target == null) {
+            release(row, claim);
+            return;
         }
+        this.roles.requestTransferEpoch(row, claim.role(), target)
+            .ifPresent((granted) -> transfer(row, claim, target, granted));
     }
 
     /**
@@ -84,16 +85,14 @@ record Claims(LocalMember member, LocalChildren children, MapCalls calls, Strate
      * Renew this member's claim under a new epoch. This invalidates an earlier transfer
      * that received no response and might still be executed.
      * @param above a value that the new epoch must exceed
-     * @return the new epoch, or 0 if the voters have not granted it yet
+     * @return the new epoch, which is empty until the voters have granted it
      */
-    long renew(ChildRecord row, Claim claim, long above) {
+    OptionalLong renew(ChildRecord row, Claim claim, long above) {
         long last = Math.max(row.epoch(), above);
-        long epoch = this.roles.epochFor(row.key(), claim.role(), last, last + 1);
-        if (epoch > 0) {
-            this.calls.add(new RegistryCommand.Transfer(row.key(), this.member.self(), claim.epoch(),
-                    this.member.self(), epoch));
-        }
-        return epoch;
+        OptionalLong granted = this.roles.requestEpoch(row.key(), claim.role(), last, last + 1);
+        granted.ifPresent((epoch) -> this.calls.add(
+                new RegistryCommand.Transfer(row.key(), this.member.self(), claim.epoch(), this.member.self(), epoch)));
+        return granted;
     }
 
 }

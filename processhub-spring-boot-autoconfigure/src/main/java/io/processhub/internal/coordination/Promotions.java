@@ -1,6 +1,7 @@
 package io.processhub.internal.coordination;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 
 import io.processhub.ChildRecord;
@@ -42,10 +43,10 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
                 || !held.equals(this.roles.successor(row, owners))) {
             return false;
         }
-        long epoch = this.roles.epochFor(row.key(), Role.ACTIVE, row.epoch(), row.epoch() + 1);
-        if (epoch > 0) {
+        OptionalLong granted = this.roles.requestEpoch(row.key(), Role.ACTIVE, row.epoch(), row.epoch() + 1);
+        if (granted.isPresent()) {
             this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), this.roles.departedHolders(row),
-                    this.member.self(), epoch, this.quarantine.markForTakeover(row)));
+                    this.member.self(), granted.getAsLong(), this.quarantine.markForTakeover(row)));
             this.quarantine.recordTakeover(row);
         }
         return true;
@@ -83,12 +84,12 @@ record Promotions(LocalMember member, LocalChildren children, MapCalls calls, Ro
         if (heir == null) {
             return false;
         }
-        long epoch = this.roles.epochForTransfer(row, Role.ACTIVE, heir.member());
-        if (epoch > 0) {
+        OptionalLong granted = this.roles.requestTransferEpoch(row, Role.ACTIVE, heir.member());
+        if (granted.isPresent()) {
             Set<MemberId> gone = this.roles.departedHolders(row);
             gone.add(held.member());
             this.children.offer(row.key());
-            this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), epoch,
+            this.calls.add(new RegistryCommand.Promote(row.key(), row.epoch(), gone, heir.member(), granted.getAsLong(),
                     Quarantine.markOf(held)));
         }
         return true;

@@ -287,7 +287,7 @@ final class Reconciler {
         }
         else if (child.needsEpochs()) {
 
-            child.renewing(this.claims.renew(row, claim, child.epochsAbove()));
+            this.claims.renew(row, claim, child.epochsAbove()).ifPresent(child::renewing);
         }
         else if (child.needsRelocation()) {
             this.relocator.add(row);

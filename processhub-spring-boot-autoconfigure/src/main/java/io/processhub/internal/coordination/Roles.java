@@ -3,6 +3,7 @@ package io.processhub.internal.coordination;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -56,17 +57,17 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     }
 
     /**
-     * Return the epoch under which this member may claim a child, or 0 if it may not
-     * claim the child yet.
+     * Return the epoch under which this member may claim a child. It is empty until the
+     * voters have responded, and the child is then reconciled again.
      * @param above the child's latest epoch
      */
-    long epochFor(ChildKey key, Role role, long above, long preferred) {
+    OptionalLong requestEpoch(ChildKey key, Role role, long above, long preferred) {
         long last = lastEpoch(key, above);
         long next = Math.max(preferred, last + 1);
         if (isFenced(role)) {
-            return this.quorum.grants().epochFor(key, last, next);
+            return ifGranted(this.quorum.grants().epochFor(key, last, next));
         }
-        return mayAdd(key) ? next : 0;
+        return mayAdd(key) ? OptionalLong.of(next) : OptionalLong.empty();
     }
 
     /**
@@ -77,15 +78,18 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     }
 
     /**
-     * Return the epoch under which a stopped child may be transferred, or 0 if it may not
-     * be transferred yet.
+     * Like {@link #requestEpoch}, for the transfer of a stopped child to another member.
      */
-    long epochForTransfer(ChildRecord row, Role role, MemberId to) {
+    OptionalLong requestTransferEpoch(ChildRecord row, Role role, MemberId to) {
         long last = lastEpoch(row.key(), row.epoch());
         if (isFenced(role)) {
-            return this.quorum.grants().epochForHandover(row.key(), to, last);
+            return ifGranted(this.quorum.grants().epochForHandover(row.key(), to, last));
         }
-        return mayAdd(row.key()) ? last + 1 : 0;
+        return mayAdd(row.key()) ? OptionalLong.of(last + 1) : OptionalLong.empty();
+    }
+
+    private static OptionalLong ifGranted(long epoch) {
+        return (epoch > 0) ? OptionalLong.of(epoch) : OptionalLong.empty();
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -350,12 +351,13 @@ final class StartRequestHandler {
         }
         long above = (row == null) ? 0 : row.epoch();
         Role role = this.strategies.role(0);
-        long epoch = this.roles.epochFor(order.spec.key(), role, above, Math.max(above + 1, this.member.freshEpoch()));
-        if (epoch > 0) {
+        OptionalLong granted = this.roles.requestEpoch(order.spec.key(), role, above,
+                Math.max(above + 1, this.member.freshEpoch()));
+        if (granted.isPresent()) {
             order.confirmed = true;
             order.begun = true;
-            this.calls.add(new RegistryCommand.Create(order.spec, order.request, this.member.self(), role, epoch,
-                    order.unlessStopped));
+            this.calls.add(new RegistryCommand.Create(order.spec, order.request, this.member.self(), role,
+                    granted.getAsLong(), order.unlessStopped));
             return true;
         }
         return this.quorum.grants().isAwaitingRetry(order.spec.key()) && readHolder(order, row);

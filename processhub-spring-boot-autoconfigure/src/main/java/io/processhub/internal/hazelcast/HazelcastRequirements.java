@@ -12,9 +12,10 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionOn;
 import com.hazelcast.version.MemberVersion;
 import com.hazelcast.version.Version;
-import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.hazelcast.map.HigherEpochMergePolicy;
 import io.processhub.hazelcast.map.NewerStateMergePolicy;
+import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
+import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.hazelcast.map.RegistryMapStore;
 import io.processhub.internal.hazelcast.map.StateMapStore;
 import io.processhub.internal.hazelcast.wire.WireType;
@@ -54,8 +55,8 @@ public final class HazelcastRequirements {
             missing.add("Its shutdown hook would stop the instance before the hub has handed over its children: set "
                     + "the property " + SHUTDOWN_HOOK + " to false.");
         }
-        registryMap(config.findMapConfig(HazelcastConfigs.registryName("any")), missing);
-        stateMap(config.findMapConfig(HazelcastConfigs.statesName("any")), missing);
+        registryMap(config.findMapConfig(HazelcastRegistryMap.name("any")), missing);
+        stateMap(config.findMapConfig(HazelcastStateStore.name("any")), missing);
         return List.copyOf(missing);
     }
 
@@ -64,8 +65,8 @@ public final class HazelcastRequirements {
      * return {@code null}. Stores cannot be added to a running instance.
      */
     public static @Nullable String missingStore(HazelcastInstance hazelcast, String hubId) {
-        String registry = HazelcastConfigs.registryName(hubId);
-        String states = HazelcastConfigs.statesName(hubId);
+        String registry = HazelcastRegistryMap.name(hubId);
+        String states = HazelcastStateStore.name(hubId);
         return isStored(hazelcast, registry, RegistryMapStore.class) && isStored(hazelcast, states, StateMapStore.class)
                 ? null
                 : "Its maps '" + registry + "' and '" + states + "' are not both backed by the durable store: pass its"
@@ -84,7 +85,7 @@ public final class HazelcastRequirements {
     }
 
     private static void registryMap(MapConfig map, List<String> missing) {
-        String prefix = "Its maps named '" + HazelcastConfigs.registryName("*") + "' ";
+        String prefix = "Its maps named '" + HazelcastRegistryMap.name("*") + "' ";
         if (!HigherEpochMergePolicy.class.getName().equals(map.getMergePolicyConfig().getPolicy())) {
             missing.add(prefix + "could lose children in a merge: set the merge policy "
                     + HigherEpochMergePolicy.class.getName() + ".");
@@ -98,7 +99,7 @@ public final class HazelcastRequirements {
     }
 
     private static void stateMap(MapConfig map, List<String> missing) {
-        String prefix = "Its maps named '" + HazelcastConfigs.statesName("*") + "' ";
+        String prefix = "Its maps named '" + HazelcastStateStore.name("*") + "' ";
         if (!NewerStateMergePolicy.class.getName().equals(map.getMergePolicyConfig().getPolicy())) {
             missing.add(prefix + "could revert to an older state in a merge: set the merge policy "
                     + NewerStateMergePolicy.class.getName() + ".");
@@ -114,7 +115,7 @@ public final class HazelcastRequirements {
      */
     public static @Nullable String protectionWarning(HazelcastInstance hazelcast, String hubId) {
         Config config = hazelcast.getConfig();
-        String map = HazelcastConfigs.registryName(hubId);
+        String map = HazelcastRegistryMap.name(hubId);
         String protection = config.findMapConfig(map).getSplitBrainProtectionName();
         return isInForce(config, protection) ? null : "The application's Hazelcast instance '" + hazelcast.getName()
                 + "' has no split-brain protection" + " for the map '" + map

@@ -1,23 +1,34 @@
 package io.processhub.internal.hub;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.call.CallRoutes;
 import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.query.WatchNotifications;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a member that reaches children wherever they run: calls and watches. It
  * works as long as the member listens to the cluster. It does not depend on
  * {@link Hosting}, which registers as the receiver of calls. Thread-safe.
  */
-final class Calling {
+final class Calling implements CallRoutes {
 
     private final HubSetup setup;
 
     private final MemberContext member;
+
+    /** How long the lease can be expired before this member may have been removed. */
+    private final Duration maxUnnoticed;
 
     private final HubCalls calls;
 
@@ -28,32 +39,61 @@ final class Calling {
     Calling(HubSetup setup, MemberContext member) {
         this.setup = setup;
         this.member = member;
+        LeaseSettings lease = setup.settings().lease();
+        this.maxUnnoticed = lease.removalTimeout().minus(lease.duration().multipliedBy(2));
         this.starts = new EntityStarts(member.locator(), member.requests(), new ConcurrentHashMap<>());
-        CallRoutes routes = (member.view() instanceof WorkerView workers) ? workers.routes(member.locator())
-                : routesOfWorker();
-        this.calls = new HubCalls(setup.hubId(), routes, setup.types().json(), setup.cluster(), member.executor(),
+        this.calls = new HubCalls(setup.hubId(), this, setup.types().json(), setup.cluster(), member.executor(),
                 member.gate()::requireCalls, setup.observer(), member.firstNumber(),
                 setup.execution().maxQueuedBytes());
         this.notifications = new WatchNotifications(setup.watches(), setup.cluster());
     }
 
-    private CallRoutes routesOfWorker() {
-        HubView view = this.member.view();
-        ChildLocator locator = this.member.locator();
-        LeaseSettings lease = this.setup.settings().lease();
-        Duration maxUnnoticed = lease.removalTimeout().minus(lease.duration().multipliedBy(2));
-        return new CallRoutes(this.member.id(), locator::recordOf, view::members, () -> view.quorum().held(),
-                locator::read, this.starts::start, locator::activatingMember, () -> holdsCalls(maxUnnoticed));
+    @Override
+    public MemberId self() {
+        return this.member.id();
     }
 
-    /**
-     * Return whether calls wait on this member, because the others may have removed it
-     * and would not respond.
-     * @param maxUnnoticed how long the lease can be expired before that may have happened
-     */
-    private boolean holdsCalls(Duration maxUnnoticed) {
+    @Override
+    public List<Member> members() {
+        return (this.member.view() instanceof WorkerView workers) ? workers.membersWithSelf()
+                : this.member.view().members();
+    }
+
+    @Override
+    public boolean hasQuorum() {
+        return this.member.view().quorum().held();
+    }
+
+    @Override
+    public @Nullable ChildRecord recordOf(ChildKey key) {
+        return this.member.locator().recordOf(key);
+    }
+
+    @Override
+    public CompletionStage<@Nullable ChildRecord> readRecord(ChildKey key) {
+        return (this.member.view() instanceof WorkerView workers) ? workers.read(key, this.member.locator())
+                : this.member.locator().read(key);
+    }
+
+    @Override
+    public CompletionStage<@Nullable Claim> activate(ChildKey entity) {
+        return (this.member.view() instanceof WorkerView workers) ? workers.redirect(entity)
+                : this.starts.start(entity);
+    }
+
+    @Override
+    public @Nullable MemberId activatingMember(ChildKey key) {
+        return (this.member.view() instanceof WorkerView workers) ? workers.activatingMember(key)
+                : this.member.locator().activatingMember(key);
+    }
+
+    @Override
+    public boolean holdsCalls() {
+        if (this.member.view() instanceof WorkerView) {
+            return false;
+        }
         return this.member.view().isRejoining() || this.setup.isArbitrated() && this.member.gate().isOpen()
-                && (!this.member.view().quorum().held() || this.member.lease().hasBeenExpiredFor(maxUnnoticed));
+                && (!hasQuorum() || this.member.lease().hasBeenExpiredFor(this.maxUnnoticed));
     }
 
     HubCalls calls() {

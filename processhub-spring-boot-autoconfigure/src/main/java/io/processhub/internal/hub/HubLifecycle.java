@@ -307,13 +307,13 @@ public final class HubLifecycle
     }
 
     /** A shutdown step with a timeout. */
-    private interface Step {
+    private interface ShutdownStep {
 
         void within(Duration timeout) throws InterruptedException;
 
     }
 
-    private void runShutdownStep(Step step) {
+    private void runShutdownStep(ShutdownStep step) {
         // Use another thread if the caller may be a child, which the step would
         // interrupt. All child threads are daemon threads.
         if (Thread.currentThread().isDaemon()) {
@@ -324,7 +324,7 @@ public final class HubLifecycle
         }
     }
 
-    private void runOnThisThread(Step step) {
+    private void runOnThisThread(ShutdownStep step) {
         try {
             step.within(this.shutdownTimeout);
         }
@@ -339,7 +339,7 @@ public final class HubLifecycle
      * closing the application, the step interrupts that child, and this must not abort
      * the handover of the other children.
      */
-    private void runOnNewThread(Step step) {
+    private void runOnNewThread(ShutdownStep step) {
         Thread stopping = Threads.virtual("processhub-" + this.hub.id() + "-stop").start(() -> runOnThisThread(step));
         while (stopping.isAlive()) {
             try {

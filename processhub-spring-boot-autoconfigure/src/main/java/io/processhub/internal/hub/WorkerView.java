@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -20,7 +21,6 @@ import io.processhub.ProcessHubException;
 import io.processhub.Quorum;
 import io.processhub.Role;
 import io.processhub.coordination.HubSettings;
-import io.processhub.internal.call.CallRoutes;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LocalMember;
@@ -184,16 +184,19 @@ final class WorkerView implements HubView {
                 new Message.PollWorker(this.self.node(), node.equals(source) ? this.view.digest() : List.of())));
     }
 
-    /**
-     * Return routes that send the first call for an entity to a worker, which activates
-     * the entity or names its holder.
-     */
-    CallRoutes routes(ChildLocator locator) {
-        return new CallRoutes(this.self.id(), locator::recordOf, this::membersWithSelf, () -> quorum().held(),
-                (key) -> quorum().held() ? CompletableFuture.completedFuture(key).thenCompose(locator::read)
-                        : CompletableFuture.failedFuture(new ProcessHubException(NO_WORKER)),
-                (key) -> CompletableFuture.<@Nullable Claim>supplyAsync(() -> nextAttempt(key), AFTER_PAUSE),
-                (key) -> EntityKeys.isEntity(key) ? probableOwner(key) : null, () -> false);
+    CompletionStage<@Nullable ChildRecord> read(ChildKey key, ChildLocator locator) {
+        return quorum().held() ? CompletableFuture.completedFuture(key).<@Nullable ChildRecord>thenCompose(locator::read)
+                : CompletableFuture.<@Nullable ChildRecord>failedFuture(new ProcessHubException(NO_WORKER));
+    }
+
+    /** Return the worker that activates an entity or names its holder. */
+    @Nullable MemberId activatingMember(ChildKey key) {
+        return EntityKeys.isEntity(key) ? probableOwner(key) : null;
+    }
+
+    /** Select that worker again, after a pause. */
+    CompletionStage<@Nullable Claim> redirect(ChildKey entity) {
+        return CompletableFuture.<@Nullable Claim>supplyAsync(() -> nextAttempt(entity), AFTER_PAUSE);
     }
 
     private Claim nextAttempt(ChildKey entity) {

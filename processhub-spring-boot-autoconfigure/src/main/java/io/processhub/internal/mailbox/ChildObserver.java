@@ -16,7 +16,7 @@ public interface ChildObserver {
     ChildObserver NONE = (hubId, step, spec) -> null;
 
     /** A step in the lifecycle of a child. */
-    enum Step {
+    enum LifecycleStep {
 
         /** The creation of the child's bean. */
         START,
@@ -30,7 +30,7 @@ public interface ChildObserver {
      * @return a callback for the end of the step, which may be invoked on another thread,
      * or {@code null} if the step is not observed
      */
-    @Nullable EndCallback begin(String hubId, Step step, ChildSpec spec);
+    @Nullable EndCallback begin(String hubId, LifecycleStep step, ChildSpec spec);
 
     /**
      * Called on the calling thread when this member makes a call.

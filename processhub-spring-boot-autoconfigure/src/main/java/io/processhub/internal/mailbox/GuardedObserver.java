@@ -17,7 +17,7 @@ public record GuardedObserver(ChildObserver observer) implements ChildObserver {
     private static final Logger log = EscapingLogger.of(GuardedObserver.class);
 
     @Override
-    public @Nullable EndCallback begin(String hubId, Step step, ChildSpec spec) {
+    public @Nullable EndCallback begin(String hubId, LifecycleStep step, ChildSpec spec) {
         return guarded(spec.key(), invokeSafely(spec.key(), () -> this.observer.begin(hubId, step, spec)));
     }
 

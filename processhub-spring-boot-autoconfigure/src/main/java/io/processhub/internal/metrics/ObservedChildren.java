@@ -44,10 +44,10 @@ public final class ObservedChildren implements ChildObserver {
     }
 
     @Override
-    public @Nullable EndCallback begin(String hubId, Step step, ChildSpec spec) {
+    public @Nullable EndCallback begin(String hubId, LifecycleStep step, ChildSpec spec) {
         String verb = step.name().toLowerCase(Locale.ROOT);
         Observation observation = Observation.createNotStarted("processhub.child." + verb, this.registry.get());
-        return begin(observation, verb + " " + spec.type(), hubId, spec.key(), spec.type(), step == Step.START);
+        return begin(observation, verb + " " + spec.type(), hubId, spec.key(), spec.type(), step == LifecycleStep.START);
     }
 
     @Override

@@ -65,12 +65,12 @@ public final class StateQueue<C extends StateQueue.Command, R> {
 
     private final Function<List<C>, CompletionStage<Map<ChildKey, R>>> map;
 
-    /** The children whose last command failed, and the lane of the next one. */
-    private final Map<ChildKey, Lane> failed = new ConcurrentHashMap<>();
+    /** The children whose last command failed, and the sequence of the next one. */
+    private final Map<ChildKey, BatchSequence> failed = new ConcurrentHashMap<>();
 
-    private final Lane regular = new Lane();
+    private final BatchSequence regular = new BatchSequence();
 
-    private final Lane suspects = new Lane();
+    private final BatchSequence suspects = new BatchSequence();
 
     /**
      * Create an empty queue.
@@ -122,23 +122,22 @@ public final class StateQueue<C extends StateQueue.Command, R> {
             if (this.failed.size() >= MAX_FAILED) {
                 this.failed.clear();
             }
-            List<Lane> lanes = (failure == null || calls.size() == 1 || failure instanceof TimeoutException)
-                    ? List.of(this.suspects) : Stream.generate(Lane::new).limit(PARTS_AFTER_FAILURE).toList();
+            List<BatchSequence> parts = (failure == null || calls.size() == 1 || failure instanceof TimeoutException)
+                    ? List.of(this.suspects) : Stream.generate(BatchSequence::new).limit(PARTS_AFTER_FAILURE).toList();
             int index = 0;
             for (Call<C, R> call : calls) {
                 if (failure == null) {
                     call.answer().complete(states.get(call.command().key()));
                 }
                 else {
-                    this.failed.put(call.command().key(), lanes.get(index++ % lanes.size()));
+                    this.failed.put(call.command().key(), parts.get(index++ % parts.size()));
                     call.answer().completeExceptionally(failure);
                 }
             }
         });
     }
 
-    /** A sequence of batches. */
-    private final class Lane {
+    private final class BatchSequence {
 
         private final Queue<Call<C, R>> waiting = new ArrayDeque<>();
 

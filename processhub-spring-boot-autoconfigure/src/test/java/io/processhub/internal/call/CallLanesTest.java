@@ -29,7 +29,6 @@ import io.processhub.internal.mailbox.IdempotencyKey;
 import io.processhub.internal.mailbox.IncomingArguments;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.protocol.EntityKeys;
-import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
@@ -46,30 +45,18 @@ class CallLanesTest {
 
     private static final ChildKey KEY = ChildKey.of("k");
 
-    private static final MemberId SELF = new MemberId("self");
+    private static final MemberId SELF = FixedRoutes.SELF;
 
     private static final MemberId A = new MemberId("a");
 
     private static final MemberId B = new MemberId("b");
 
-    private final RegistryView view = new RegistryView();
-
-    private final List<Member> members = new CopyOnWriteArrayList<>(
+    private final FixedRoutes routes = new FixedRoutes(
             List.of(new Member(SELF, "n", "self"), new Member(A, "na", "a"), new Member(B, "nb", "b")));
-
-    private volatile boolean quorum = true;
 
     private final List<CallLane.Batch> sent = new CopyOnWriteArrayList<>();
 
-    /** The results of successive registry lookups. */
-    private final Queue<CompletableFuture<@Nullable ChildRecord>> registry = new ArrayDeque<>();
-
-    private volatile boolean rejoining;
-
-    private final CallLanes lanes = new CallLanes(
-            new CallRoutes(SELF, this.view::get, () -> this.members, () -> this.quorum, (key) -> this.registry.remove(),
-                    (key) -> new CompletableFuture<>(), (_) -> null, () -> this.rejoining),
-            this.sent::add, 0, Long.MAX_VALUE);
+    private final CallLanes lanes = new CallLanes(this.routes, this.sent::add, 0, Long.MAX_VALUE);
 
     private CompletableFuture<@Nullable Object> call(String text, Duration timeout) {
         OutgoingCall call = new OutgoingCall(KEY, ChildMethods.RECEIVE,
@@ -84,7 +71,7 @@ class CallLanesTest {
     }
 
     private void runsOn(MemberId member, long epoch) {
-        this.view.apply(row(member, epoch));
+        this.routes.view.apply(row(member, epoch));
     }
 
     private static ChildRecord row(MemberId member, long epoch) {
@@ -119,11 +106,11 @@ class CallLanesTest {
     @Test
     void evenLocalCallsWaitWhileTheMemberRejoins() {
         runsOn(SELF, 1);
-        this.rejoining = true;
+        this.routes.rejoining = true;
         assertThat(failure(call("early", Duration.ofMillis(50)))).isEqualTo(Reason.TIMED_OUT);
         CompletableFuture<?> waiting = call("late");
         assertThat(this.sent).isEmpty();
-        this.rejoining = false;
+        this.routes.rejoining = false;
         assertThat(numbers(last(1))).hasSize(1);
         assertThat(waiting).isNotDone();
     }
@@ -134,7 +121,7 @@ class CallLanesTest {
         CompletableFuture<?> lost = call("lost");
         CompletableFuture<?> later = call("later");
         assertThat(numbers(last(1))).hasSize(1);
-        this.members.set(0, new Member(SELF, "rejoined", "self"));
+        this.routes.members.set(0, new Member(SELF, "rejoined", "self"));
         assertThat(failure(lost)).isEqualTo(Reason.MEMBER_GONE);
         assertThat(numbers(last(2))).hasSize(1);
         assertThat(later).isNotDone();
@@ -144,7 +131,7 @@ class CallLanesTest {
     void aCallUnderTheNewNodeIdIsNotMistakenForAnEarlierOne() {
         runsOn(A, 1);
         for (int i = 0; i < 2000; i++) {
-            this.members.set(0, new Member(SELF, "n" + i, "self"));
+            this.routes.members.set(0, new Member(SELF, "n" + i, "self"));
             CompletableFuture<?> sweep = CompletableFuture.runAsync(this.lanes::sweep);
             LockSupport.parkNanos(i % 2);
             CompletableFuture<?> call = call("new");
@@ -236,7 +223,7 @@ class CallLanesTest {
         CompletableFuture<@Nullable Object> handed = call("1");
         last(1);
         call("2");
-        this.members.removeIf((member) -> member.id().equals(A));
+        this.routes.members.removeIf((member) -> member.id().equals(A));
         assertThat(failure(handed)).isEqualTo(Reason.MEMBER_GONE);
         runsOn(B, 2);
         assertThat(last(2).target()).isEqualTo(B);
@@ -244,9 +231,9 @@ class CallLanesTest {
 
     @Test
     void unroutableCallFailsWithTimeoutOrNoQuorum() {
-        this.view.apply(new ChildRecord(ChildSpec.of("k", "worker", null), 1, 1, List.of(), 1, 0));
+        this.routes.view.apply(new ChildRecord(ChildSpec.of("k", "worker", null), 1, 1, List.of(), 1, 0));
         assertThat(failure(call("1", Duration.ofMillis(1)))).isEqualTo(Reason.TIMED_OUT);
-        this.quorum = false;
+        this.routes.quorum = false;
         assertThat(failure(call("2", Duration.ofMillis(1)))).isEqualTo(Reason.NO_QUORUM);
         assertThat(this.sent).isEmpty();
     }
@@ -256,7 +243,7 @@ class CallLanesTest {
         runsOn(A, 1);
         CompletableFuture<@Nullable Object> inFlight = call("1", Duration.ZERO);
         CompletableFuture<@Nullable Object> queued = call("2", Duration.ZERO);
-        this.quorum = false;
+        this.routes.quorum = false;
         assertThat(failure(inFlight)).isEqualTo(Reason.TIMED_OUT);
         assertThat(failure(queued)).isEqualTo(Reason.NO_QUORUM);
     }
@@ -276,7 +263,7 @@ class CallLanesTest {
 
     @Test
     void childThatAppearsDuringRegistryLookupIsCalled() {
-        this.registry.add(new CompletableFuture<>());
+        this.routes.registry.add(new CompletableFuture<>());
         CompletableFuture<@Nullable Object> call = call("1");
         this.lanes.sweep();
         assertThat(call).isNotDone();
@@ -292,10 +279,10 @@ class CallLanesTest {
     @ValueSource(booleans = { true, false })
     void aChildThatOnlyTheRegistryKnowsIsCalled(boolean wasStopped) {
         if (wasStopped) {
-            this.view.apply(new ChildRecord(ChildSpec.of("k", "worker", null), 1, 1, List.of(), 1, 1));
+            this.routes.view.apply(new ChildRecord(ChildSpec.of("k", "worker", null), 1, 1, List.of(), 1, 1));
         }
-        this.registry.add(CompletableFuture.failedFuture(new IllegalStateException("busy")));
-        this.registry.add(CompletableFuture.completedFuture(row(B, 2)));
+        this.routes.registry.add(CompletableFuture.failedFuture(new IllegalStateException("busy")));
+        this.routes.registry.add(CompletableFuture.completedFuture(row(B, 2)));
         call("1");
         assertThat(last(1).target()).isEqualTo(B);
     }
@@ -303,7 +290,7 @@ class CallLanesTest {
     @Test
     void childIsUnknownOnlyAfterRegistryLookup() {
         CompletableFuture<@Nullable ChildRecord> answer = new CompletableFuture<>();
-        this.registry.add(answer);
+        this.routes.registry.add(answer);
         CompletableFuture<@Nullable Object> call = call("1");
         this.lanes.sweep();
         assertThat(call).isNotDone();
@@ -329,10 +316,14 @@ class CallLanesTest {
     @Test
     void anEntityIsActivatedAgainIfOnlyAHintNamesAMemberThatIsDown() {
         Queue<Claim> holders = new ArrayDeque<>(List.of(claim(new MemberId("down"), 1), claim(B, 2)));
-        CallLanes entityLanes = new CallLanes(
-                new CallRoutes(SELF, this.view::get, () -> this.members, () -> true, (key) -> this.registry.remove(),
-                        (key) -> CompletableFuture.completedFuture(holders.poll()), (_) -> null, () -> this.rejoining),
-                this.sent::add, 0, Long.MAX_VALUE);
+        CallLanes entityLanes = new CallLanes(new FixedRoutes(this.routes.members) {
+
+            @Override
+            public CompletableFuture<@Nullable Claim> activate(ChildKey entity) {
+                return CompletableFuture.completedFuture(holders.poll());
+            }
+
+        }, this.sent::add, 0, Long.MAX_VALUE);
         entityLanes.add(new OutgoingCall(EntityKeys.of("wallet", "42"), ChildMethods.RECEIVE,
                 IncomingArguments.of(new Object[] { "1" }, new Type[] { Object.class }, ValueJson.PLAIN, false),
                 String.class, Time.nanos() + TimeUnit.MINUTES.toNanos(1), Thread::startVirtualThread, Map.of()));

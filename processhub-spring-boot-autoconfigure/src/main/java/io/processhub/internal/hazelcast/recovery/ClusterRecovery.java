@@ -141,17 +141,17 @@ public final class ClusterRecovery {
         }
     }
 
-    private interface Step {
+    private interface Check {
 
         void run() throws InterruptedException;
 
     }
 
-    /** Run a step if the member has joined, and return whether the member still runs. */
-    private boolean attempt(MemberNode node, Step step) throws InterruptedException {
+    /** Run a check if the member has joined, and return whether the member still runs. */
+    private boolean attempt(MemberNode node, Check check) throws InterruptedException {
         try {
             if (node.isRunning() && node.isJoined()) {
-                step.run();
+                check.run();
             }
         }
         catch (RuntimeException ex) {
