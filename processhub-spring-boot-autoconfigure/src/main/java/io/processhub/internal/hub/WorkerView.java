@@ -185,7 +185,8 @@ final class WorkerView implements HubView {
     }
 
     CompletionStage<@Nullable ChildRecord> read(ChildKey key, ChildLocator locator) {
-        return quorum().held() ? CompletableFuture.completedFuture(key).<@Nullable ChildRecord>thenCompose(locator::read)
+        return quorum().held()
+                ? CompletableFuture.completedFuture(key).<@Nullable ChildRecord>thenCompose(locator::read)
                 : CompletableFuture.<@Nullable ChildRecord>failedFuture(new ProcessHubException(NO_WORKER));
     }
 

@@ -47,7 +47,8 @@ public final class ObservedChildren implements ChildObserver {
     public @Nullable EndCallback begin(String hubId, LifecycleStep step, ChildSpec spec) {
         String verb = step.name().toLowerCase(Locale.ROOT);
         Observation observation = Observation.createNotStarted("processhub.child." + verb, this.registry.get());
-        return begin(observation, verb + " " + spec.type(), hubId, spec.key(), spec.type(), step == LifecycleStep.START);
+        return begin(observation, verb + " " + spec.type(), hubId, spec.key(), spec.type(),
+                step == LifecycleStep.START);
     }
 
     @Override
