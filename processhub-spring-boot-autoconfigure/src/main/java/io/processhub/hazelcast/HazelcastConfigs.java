@@ -28,6 +28,7 @@ import io.processhub.internal.hazelcast.MemberLogFilter;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hazelcast.WireFactory;
 import io.processhub.internal.hazelcast.bridge.InitialLoadService;
+import io.processhub.internal.hazelcast.bridge.MapMergeService;
 import io.processhub.internal.hazelcast.bridge.SteadyClock;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
@@ -203,6 +204,7 @@ public final class HazelcastConfigs {
         SteadyClock.install();
         config.getSerializationConfig().addDataSerializableFactory(WireType.FACTORY_ID, new WireFactory());
         HazelcastCluster.announceProtocol(config);
+        MapMergeService.register(config);
         if (config.getProperty(HazelcastRequirements.SHUTDOWN_HOOK) == null) {
             config.setProperty(HazelcastRequirements.SHUTDOWN_HOOK, "false");
         }

@@ -1,10 +1,20 @@
 package io.processhub.internal.hazelcast;
 
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.config.MapStoreConfig;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.MapStore;
+import com.hazelcast.map.MapStoreAdapter;
+import com.hazelcast.map.impl.MapService;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
+import com.hazelcast.test.Accessors;
 import com.hazelcast.test.HazelcastTestSupport;
 import io.processhub.ChildKey;
 import io.processhub.hazelcast.HazelcastConfigs;
@@ -19,6 +29,8 @@ import org.jspecify.annotations.NullUnmarked;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.processhub.support.TestApplications.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -103,6 +115,55 @@ class StateMergeClusterTest {
         this.network.merge(winner, loser);
         await().ignoreExceptions()
             .untilAsserted(() -> assertThat(get(right.open(claim("child", 7))).epoch()).isEqualTo(7));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { true, false })
+    void applicationMapThatIsLoadingOrFailsDoesNotAffectTheMerge(boolean loading) {
+        CompletableFuture<Set<Integer>> keys = new CompletableFuture<>();
+        MapStore<Integer, Integer> store = new MapStoreAdapter<>() {
+            @Override
+            public Iterable<Integer> loadAllKeys() {
+                return loading ? keys.join() : Set.of();
+            }
+
+            @Override
+            public void store(Integer key, Integer value) {
+                throw new IllegalStateException("The application's store is down");
+            }
+        };
+        for (int i = 0; i < 2; i++) {
+            this.network.start(HazelcastConfigs.of(HazelcastSettings.DEFAULT)
+                .addMapConfig(
+                        new MapConfig("orders*").setMapStoreConfig(new MapStoreConfig().setImplementation(store))));
+        }
+        try {
+            this.network.split(this.network.get(0), this.network.get(1));
+            // Hazelcast visits the maps in the order of their names' hash codes.
+            for (int i = 0; i < 20; i++) {
+                HazelcastInstance member = this.network.get(i % 2);
+                get(new HazelcastStateStore(member, "hub" + i).save(claim("child", 5), 1, bytes(1)));
+                String orders = "orders" + i;
+                if (loading) {
+                    MapService maps = Accessors.getService(member, MapService.SERVICE_NAME);
+                    member.getPartitionService()
+                        .getPartitions()
+                        .forEach((partition) -> maps.getMapServiceContext()
+                            .getRecordStore(partition.getPartitionId(), orders));
+                }
+                else {
+                    member.getMap(orders).putTransient(i, i, 1, TimeUnit.HOURS);
+                }
+            }
+
+            this.network.merge(this.network.get(0), this.network.get(1));
+
+            await().untilAsserted(() -> assertThat(IntStream.range(0, 20)
+                .map((i) -> this.network.get(0).getMap(HazelcastStateStore.name("hub" + i)).size())).containsOnly(1));
+        }
+        finally {
+            keys.complete(Set.of());
+        }
     }
 
 }

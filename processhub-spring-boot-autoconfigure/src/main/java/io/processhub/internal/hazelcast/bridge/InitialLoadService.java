@@ -2,14 +2,10 @@ package io.processhub.internal.hazelcast.bridge;
 
 import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.IntConsumer;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
-import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.internal.partition.MigrationAwareService;
 import com.hazelcast.internal.partition.PartitionMigrationEvent;
 import com.hazelcast.internal.partition.PartitionReplicationEvent;
@@ -23,14 +19,13 @@ import com.hazelcast.spi.impl.operationservice.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends Hazelcast's initial load of a hub's durable maps when a partition moves, a member
- * is removed or a merge begins. This is safe because the maps load all entries on demand.
+ * Ends Hazelcast's initial load of a hub's durable maps when a partition moves or a
+ * member is removed. This is safe because the maps load all entries on demand.
  * <p>
  * On first use, each partition of a map with a store waits until one member reports that
  * it has loaded the keys. That report goes only to the current owners. A member that has
  * become the backup in the meantime would wait forever. It would reject all backups of
- * the partition, and all calls if it became the owner again. A merge would skip the other
- * maps of a partition that is still loading, and so lose their entries.
+ * the partition, and all calls if it became the owner again.
  */
 public final class InitialLoadService implements MigrationAwareService, MembershipAwareService {
 
@@ -44,16 +39,12 @@ public final class InitialLoadService implements MigrationAwareService, Membersh
     public InitialLoadService(NodeEngine node) {
         this.node = node;
         this.maps = List.copyOf(serviceConfig(node.getConfig()).getProperties().stringPropertyNames());
-        node.getHazelcastInstance().getLifecycleService().addLifecycleListener((event) -> {
-            if (event.getState() == LifecycleState.MERGING) {
-                prepareMerge();
-            }
-        });
     }
 
     /** Enable this service for a map whose store loads no keys in advance. */
     public static void register(Config config, String map) {
         serviceConfig(config).addProperty(map, "");
+        MapMergeService.register(config);
     }
 
     private static ServiceConfig serviceConfig(Config config) {
@@ -82,37 +73,9 @@ public final class InitialLoadService implements MigrationAwareService, Membersh
 
     @Override
     public void memberRemoved(MembershipServiceEvent event) {
-        onEachPartition(this::finishLoad);
-    }
-
-    /**
-     * Missing stores are created, so that no load can begin before Hazelcast has
-     * collected the maps.
-     */
-    private void prepareMerge() {
-        onEachPartition((partition) -> {
-            this.maps.forEach((map) -> context().getRecordStore(partition, map, true));
-            finishLoad(partition);
-        }).join();
-    }
-
-    private CompletableFuture<?> onEachPartition(IntConsumer action) {
-        int count = this.node.getPartitionService().getPartitionCount();
         BitSet all = new BitSet();
-        all.set(0, count);
-        AtomicInteger remaining = new AtomicInteger(count);
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        this.node.getOperationService().executeOnPartitions((partition) -> (Runnable) () -> {
-            try {
-                action.accept(partition);
-            }
-            finally {
-                if (remaining.decrementAndGet() == 0) {
-                    done.complete(null);
-                }
-            }
-        }, all);
-        return done;
+        all.set(0, this.node.getPartitionService().getPartitionCount());
+        this.node.getOperationService().executeOnPartitions((partition) -> (Runnable) () -> finishLoad(partition), all);
     }
 
     /** Must run on the partition's thread. */

@@ -21,6 +21,8 @@
  * thread for each response.</li>
  * <li>{@link InitialLoadService} is a Hazelcast service. The public API cannot turn off
  * the initial load of a map with a store.</li>
+ * <li>{@link MapMergeService} decorates the merge of maps. The public API cannot keep one
+ * map's failure from ending the merge of the others.</li>
  * <li>{@link MasterChangeListener} runs a task on Hazelcast's migration thread. No
  * property shortens that thread's sleep after the master has crashed.</li>
  * <li>{@link SteadyClock} extends Hazelcast's clock, which has no public interface.</li>

@@ -1,0 +1,143 @@
+package io.processhub.internal.hazelcast.bridge;
+
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ConfigAccessor;
+import com.hazelcast.config.ServiceConfig;
+import com.hazelcast.core.LifecycleEvent.LifecycleState;
+import com.hazelcast.internal.nio.Disposable;
+import com.hazelcast.map.impl.MapService;
+import com.hazelcast.map.impl.recordstore.RecordStore;
+import com.hazelcast.spi.impl.NodeEngine;
+import com.hazelcast.spi.impl.merge.AbstractSplitBrainHandlerService;
+
+/**
+ * Keeps other maps from affecting the merge of the hubs' maps after a network partition.
+ * Hazelcast collects and merges all maps in one loop. If a map is loading, or its store
+ * fails, it leaves that loop and discards the entries of the remaining maps.
+ */
+public final class MapMergeService {
+
+    private static final String NAME = "processhub:mapMerge";
+
+    private static final String HANDLER = "splitBrainHandlerService";
+
+    /** Called by Hazelcast. */
+    public MapMergeService(NodeEngine node) {
+        node.getHazelcastInstance().getLifecycleService().addLifecycleListener((event) -> {
+            if (event.getState() == LifecycleState.MERGING) {
+                install(node);
+            }
+        });
+    }
+
+    /** Enable this service. Idempotent. */
+    public static void register(Config config) {
+        ConfigAccessor.getServicesConfig(config)
+            .addServiceConfig(
+                    new ServiceConfig().setEnabled(true).setName(NAME).setClassName(MapMergeService.class.getName()));
+    }
+
+    private static void install(NodeEngine node) {
+        MapService maps = node.getService(MapService.SERVICE_NAME);
+        try {
+            Field field = MapService.class.getDeclaredField(HANDLER);
+            field.setAccessible(true);
+            if (!(field.get(maps) instanceof Handler)) {
+                field.set(maps, new Handler(node, field.get(maps)));
+            }
+        }
+        catch (ReflectiveOperationException ex) {
+            throw new IllegalStateException(
+                    "Failed to replace MapService." + HANDLER + " in Hazelcast " + HazelcastInternals.version(), ex);
+        }
+    }
+
+    /** Decorates Hazelcast's handler, whose class and methods are not public. */
+    private static final class Handler extends AbstractSplitBrainHandlerService<RecordStore<?>> {
+
+        private final Object original;
+
+        Handler(NodeEngine node, Object original) {
+            super(node);
+            this.original = original;
+        }
+
+        private static boolean belongsToHub(RecordStore<?> store) {
+            return store.getName().startsWith("processhub.");
+        }
+
+        /**
+         * Unlike the original, this does not throw during a load. The hubs' maps load on
+         * demand, so their entries are valid even then.
+         */
+        @Override
+        protected boolean hasEntries(RecordStore<?> store) {
+            return store.size() > 0 && (belongsToHub(store) || store.isLoaded());
+        }
+
+        @Override
+        protected Runnable newMergeRunnable(Collection<RecordStore<?>> stores) {
+            return new Merges(mergeOf(stores, true), mergeOf(stores, false));
+        }
+
+        private Runnable mergeOf(Collection<RecordStore<?>> stores, boolean hubs) {
+            return (Runnable) call("newMergeRunnable",
+                    stores.stream().filter((store) -> belongsToHub(store) == hubs).toList());
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        protected Iterator<RecordStore<?>> storeIterator(int partition) {
+            return (Iterator<RecordStore<?>>) call("storeIterator", partition);
+        }
+
+        @Override
+        protected boolean hasMergeablePolicy(RecordStore<?> store) {
+            return (Boolean) call("hasMergeablePolicy", store);
+        }
+
+        @Override
+        protected void onStoreCollection(RecordStore<?> store) {
+            call("onStoreCollection", store);
+        }
+
+        @Override
+        protected void destroyStore(RecordStore<?> store) {
+            call("destroyStore", store);
+        }
+
+        private Object call(String method, Object argument) {
+            return HazelcastInternals.invoke(AbstractSplitBrainHandlerService.class, this.original, method, argument);
+        }
+
+    }
+
+    private record Merges(Runnable hubs, Runnable application) implements Runnable, Disposable {
+
+        @Override
+        public void run() {
+            try {
+                this.hubs.run();
+            }
+            finally {
+                this.application.run();
+            }
+        }
+
+        @Override
+        public void dispose() {
+            for (Runnable merge : List.of(this.hubs, this.application)) {
+                if (merge instanceof Disposable disposable) {
+                    disposable.dispose();
+                }
+            }
+        }
+
+    }
+
+}
