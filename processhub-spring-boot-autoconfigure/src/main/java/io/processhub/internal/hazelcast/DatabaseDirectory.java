@@ -49,6 +49,11 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
 
     private final boolean callOnly;
 
+    /** Whether this member could replace running ones that a restore has hidden. */
+    private final boolean awaitsHiddenMembers;
+
+    private final long firstReadAt;
+
     private final @Nullable GeneratedKeys keys;
 
     private volatile String address = "";
@@ -70,7 +75,9 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
         this.heartbeat = new TableHeartbeat(table, INTERVAL);
         this.callOnly = callOnly;
         this.keys = (keyRotation != null) ? new GeneratedKeys(keyRotation, this::isTrusted) : null;
+        this.awaitsHiddenMembers = !callOnly && !table.isInMemory();
         beat();
+        this.firstReadAt = Time.nanos();
         this.heartbeat.repeat(this::tryBeat);
     }
 
@@ -161,20 +168,25 @@ public final class DatabaseDirectory implements MemberDirectory, AutoCloseable {
     public void register(InetSocketAddress self) {
         this.address = ListedMembers.format(self.getHostString().replaceFirst("%.*", ""), self.getPort());
         tryBeat();
-        // After a restore, the running members need an interval to write their rows
-        // again.
-        boolean restored = this.heartbeat.hasFoundStaleRows();
         // A change takes one beat of the other member to write, and one of this to read.
         Duration timeout = PROOF_OF_LIFE.plus(this.heartbeat.latency().multipliedBy(2));
         try {
-            Polling.await(
-                    () -> listening().anyMatch((peer) -> peer.alive() && !peer.row().entry().node().isEmpty())
-                            || !restored && listening().noneMatch((peer) -> isUndecided(peer, timeout)),
-                    restored ? timeout.plus(INTERVAL) : timeout);
+            // A restored table looks like that of a stopped cluster, until the running
+            // members have written their rows again.
+            if ((this.awaitsHiddenMembers || this.heartbeat.hasFoundStaleRows())
+                    && !Polling.await(this::hasFoundCluster, timeout.minus(Time.since(this.firstReadAt)))) {
+                tryBeat();
+            }
+            Polling.await(() -> hasFoundCluster() || listening().noneMatch((peer) -> isUndecided(peer, timeout)),
+                    timeout);
         }
         catch (InterruptedException ex) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private boolean hasFoundCluster() {
+        return listening().anyMatch((peer) -> peer.alive() && !peer.row().entry().node().isEmpty());
     }
 
     private static boolean isUndecided(Peer peer, Duration timeout) {

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,8 +18,10 @@ import io.processhub.internal.runtime.MemberTable;
 import io.processhub.internal.runtime.MemberTable.Entry;
 import io.processhub.internal.runtime.MemberTable.Row;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -51,7 +54,10 @@ final class TableHeartbeat implements AutoCloseable {
     /** A beat blocks, and busy children must not delay it. */
     private final Scheduler scheduler = new Scheduler("processhub-heartbeat");
 
-    private boolean closed;
+    private volatile boolean closed;
+
+    /** When the first beat since the last successful one began. */
+    private volatile @Nullable Long waitingSince;
 
     /** When each live member was first seen outside this member's cluster. */
     private final Map<String, Long> outsideSince = new HashMap<>();
@@ -62,6 +68,8 @@ final class TableHeartbeat implements AutoCloseable {
     private volatile Map<String, Peer> peers = Map.of();
 
     private boolean written;
+
+    private boolean joined;
 
     private volatile boolean foundStale;
 
@@ -102,9 +110,12 @@ final class TableHeartbeat implements AutoCloseable {
             return;
         }
         this.written = true;
+        this.joined |= !node.isEmpty();
         long begin = Time.nanos();
+        this.waitingSince = Objects.requireNonNullElse(this.waitingSince, begin);
         this.table.write(new Entry(this.id, address, node, callOnly, certificates));
         read();
+        this.waitingSince = null;
         this.latency = Duration.ofNanos(Time.nanos() - begin);
         List<String> stale = peers().stream()
             .filter((peer) -> peer.row().age().abs().compareTo(STALE) > 0)
@@ -119,7 +130,9 @@ final class TableHeartbeat implements AutoCloseable {
     }
 
     synchronized void read() {
-        Map<String, Peer> found = new HashMap<>();
+        // A restore must not hide the members that this one is about to join.
+        Map<String, Peer> found = new HashMap<>(this.peers);
+        found.values().removeIf((peer) -> this.joined || isOverdue(peer));
         for (Row row : this.table.read()) {
             Peer before = this.peers.get(row.entry().id());
             found.put(row.entry().id(),
@@ -203,9 +216,26 @@ final class TableHeartbeat implements AutoCloseable {
             .anyMatch((entry) -> entry.address().equals(address) && this.met.contains(entry.id()));
     }
 
+    /**
+     * Delete this member's row. A row that no longer changes is ignored after a few
+     * beats, so this waits no longer than that for a database that does not respond.
+     */
     @Override
-    public synchronized void close() {
+    public void close() {
         this.closed = true;
+        Long since = this.waitingSince;
+        Duration timeout = this.interval.plus(this.latency).multipliedBy(MISSED_BEATS);
+        try {
+            var _ = Threads.platform("processhub-heartbeat")
+                .start(this::deleteOwnRow)
+                .join((since != null) ? timeout.minus(Time.since(since)) : timeout);
+        }
+        catch (InterruptedException ex) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private synchronized void deleteOwnRow() {
         this.scheduler.close();
         try {
             if (this.written) {

@@ -17,6 +17,13 @@ public interface MemberTable {
     void delete(List<String> ids);
 
     /**
+     * Return whether the table exists only in this JVM's memory, and so has no backups.
+     */
+    default boolean isInMemory() {
+        return false;
+    }
+
+    /**
      * What a member publishes about itself.
      *
      * @param id identifies the row, and is never reused

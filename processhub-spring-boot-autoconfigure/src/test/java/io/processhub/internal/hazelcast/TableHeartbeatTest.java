@@ -2,12 +2,15 @@ package io.processhub.internal.hazelcast;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.processhub.internal.runtime.MemberTable;
 import io.processhub.internal.time.Time;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 class TableHeartbeatTest {
 
@@ -16,8 +19,11 @@ class TableHeartbeatTest {
 
         private long beats;
 
+        private CompletableFuture<?> response = CompletableFuture.allOf();
+
         @Override
         public void write(Entry entry) {
+            this.response.join();
         }
 
         @Override
@@ -50,6 +56,22 @@ class TableHeartbeatTest {
         Time.advance(Duration.ofSeconds(seconds));
         heartbeat.read();
         return heartbeat.peers().iterator().next().alive();
+    }
+
+    @Test
+    void closingDoesNotWaitForADatabaseThatHasLongBeenHanging() {
+        OtherMember table = new OtherMember();
+        table.response = new CompletableFuture<>();
+        TableHeartbeat heartbeat = new TableHeartbeat(table, Duration.ofMillis(10));
+        heartbeat.repeat(() -> heartbeat.beat("127.0.0.1:5702", "node", false, ""));
+        try {
+            await().until(() -> table.response.getNumberOfDependents() > 0);
+            assertThat(CompletableFuture.runAsync(heartbeat::close, Thread::startVirtualThread))
+                .succeedsWithin(TestApplications.LONG);
+        }
+        finally {
+            table.response.complete(null);
+        }
     }
 
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 
 import io.processhub.internal.runtime.MemberTable;
+import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 
@@ -47,6 +48,11 @@ public record JdbcMemberTable(SqlExecutor executor, String table, String cluster
             return session.update(new Sql("delete from " + this.table + " where cluster_name = ? and ", this.cluster)
                 .in("member_id", ids));
         });
+    }
+
+    @Override
+    public boolean isInMemory() {
+        return this.executor.execute((session) -> Dialects.isInMemory(session.connection().getMetaData().getURL()));
     }
 
 }
