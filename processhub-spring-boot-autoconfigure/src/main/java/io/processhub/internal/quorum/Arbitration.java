@@ -116,7 +116,7 @@ final class Arbitration implements VoterSetManager {
         this.poller = new ArbiterPoller(member, times, voting);
         this.evictions = new Evictions(member, times, lease);
         this.latency = new LatencyWarning(member);
-        this.resignations = new Resignations(member, times, voting, arbiterLease, lease);
+        this.resignations = new Resignations(member, times, voting, arbiterLease, lease, table);
     }
 
     private record Request(Effect.CallArbiter effect, Instant sentAt) {
@@ -181,7 +181,11 @@ final class Arbitration implements VoterSetManager {
     /** Run the steps that are due at every renewal. */
     void poll() {
         this.poller.poll();
-        this.resignations.check();
+        this.resignations.check(isArbiterAvailable());
+    }
+
+    private boolean isArbiterAvailable() {
+        return this.arbiterFailure == null && this.poller.isInSync();
     }
 
     void receive(CoordinatorInput.ArbiterRead read) {

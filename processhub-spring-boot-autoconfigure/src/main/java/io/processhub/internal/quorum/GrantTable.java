@@ -319,6 +319,13 @@ public final class GrantTable {
         return holder != null && holder.awaitsArbiter;
     }
 
+    /** Return whether a member holds a child that it has not handed over or released. */
+    boolean holdsAny(MemberId member) {
+        return this.entries.values()
+            .stream()
+            .anyMatch((entry) -> entry.isOf(member) && !entry.free && entry.held() != null);
+    }
+
     /** Return when this voter last renewed a member's lease. */
     Instant lastRenewal(MemberId member) {
         Holder holder = this.holders.get(member);

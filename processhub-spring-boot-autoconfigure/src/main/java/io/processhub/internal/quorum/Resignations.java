@@ -1,6 +1,5 @@
 package io.processhub.internal.quorum;
 
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Objects;
@@ -21,14 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Resignations {
 
-    /** Lease durations for which a leaving voter first waits for a new record. */
-    private static final int DELAY_LEASES = 2;
-
     /**
-     * The same for a voter that still has children while another one leaves. A container
-     * may be killed 10 s after its SIGTERM.
+     * Lease durations for which a leaving voter first waits for a new record, unless it
+     * knows that the arbiter is unavailable.
      */
-    private static final int HANDOVER_LEASES = 5;
+    private static final int DELAY_LEASES = 2;
 
     /** Lease durations for which it then waits for the acknowledgments. */
     private static final int TIMEOUT_LEASES = 10;
@@ -43,6 +39,8 @@ final class Resignations {
 
     private final Lease lease;
 
+    private final GrantTable table;
+
     private final Set<MemberId> informed = new HashSet<>();
 
     /** The latest record that this member has tried to replace by an eviction. */
@@ -52,12 +50,14 @@ final class Resignations {
 
     private Instant resignedAt = Instant.MAX;
 
-    Resignations(LocalMember member, LeaseTimes times, ArbiterVoting voting, ArbiterLease arbiterLease, Lease lease) {
+    Resignations(LocalMember member, LeaseTimes times, ArbiterVoting voting, ArbiterLease arbiterLease, Lease lease,
+            GrantTable table) {
         this.member = member;
         this.times = times;
         this.voting = voting;
         this.arbiterLease = arbiterLease;
         this.lease = lease;
+        this.table = table;
     }
 
     /**
@@ -72,14 +72,17 @@ final class Resignations {
     }
 
     /** Resign if it is time to, and inform the others. Must be called periodically. */
-    void check() {
+    void check(boolean arbiterAvailable) {
         VoterSet present = this.voting.voterSet();
         if (present == null || !this.member.isDraining() || !present.hasVoter(this.member.self())) {
             return;
         }
         this.leavingSince = Objects.requireNonNullElse(this.leavingSince, this.member.now());
-        if (!hasResigned() && this.member.hasRunFor(delay(), this.leavingSince) && !reliesOnCommits()
-                && this.lease.allAwaitEvicted(present) && hasSuccessor(present) && !hasBoundOthers(present)) {
+        // Until this member has resigned, its death would suspend all children.
+        boolean due = !arbiterAvailable
+                || this.member.hasRunFor(this.times.duration().multipliedBy(DELAY_LEASES), this.leavingSince);
+        if (!hasResigned() && due && !reliesOnCommits() && this.lease.allAwaitEvicted(present) && hasSuccessor(present)
+                && !hasBoundOthers(present)) {
             this.voting.resign(this.member.self());
             this.resignedAt = this.member.now();
             this.member.info(
@@ -89,20 +92,6 @@ final class Resignations {
             uninformed().forEach((other) -> this.member.send(other.node(),
                     new VotingMessage.Resignation(this.member.self(), this.member.node(), present)));
         }
-    }
-
-    /**
-     * A member needs the votes of those that resign after it to hand over its children,
-     * so it gives that some time if another voter is leaving too. It does not wait for
-     * all children, because the end of its shutdown would then suspend those of the
-     * others.
-     */
-    private Duration delay() {
-        boolean atRisk = !this.lease.holdsNothing() && this.member.membership()
-            .others()
-            .stream()
-            .anyMatch((other) -> other.isLeaving() && !this.voting.hasResigned(other.id()));
-        return this.times.duration().multipliedBy(atRisk ? HANDOVER_LEASES : DELAY_LEASES);
     }
 
     /**
@@ -131,8 +120,21 @@ final class Resignations {
 
     /** Return whether this member has resigned, and need not wait for the others. */
     boolean isComplete() {
-        return hasResigned() && (uninformed().findAny().isEmpty()
-                || this.member.hasRunFor(this.times.duration().multipliedBy(TIMEOUT_LEASES), this.resignedAt));
+        return hasResigned()
+                && (uninformed().findAny().isEmpty()
+                        || this.member.hasRunFor(this.times.duration().multipliedBy(TIMEOUT_LEASES), this.resignedAt))
+                && !hasBusyDependent();
+    }
+
+    /** A voter that has resigned before this one needs its vote to hand over children. */
+    private boolean hasBusyDependent() {
+        return this.member.membership()
+            .others()
+            .stream()
+            .map(Member::id)
+            .anyMatch((voter) -> this.voting.hasResigned(voter)
+                    && !this.member.hasRunFor(this.times.removalTimeout(), this.table.lastRenewal(voter))
+                    && this.table.holdsAny(voter));
     }
 
     void receive(VotingMessage.Resignation resignation) {

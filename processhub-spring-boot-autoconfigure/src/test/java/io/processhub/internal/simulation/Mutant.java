@@ -126,6 +126,12 @@ enum Mutant {
     /** A voter resigns although its eviction of another one may still take effect. */
     RESIGNS_AFTER_EVICTING(ScriptedScenario.EVICTOR_LEAVES, "Resignations", Change.NO, "hasBoundOthers"),
 
+    /** A leaving voter waits for an arbiter that is known to be unavailable. */
+    RESIGNS_LATE(ScriptedScenario.LEAVING_VOTER_KILLED, "Arbitration", Change.YES, "isArbiterAvailable"),
+
+    /** A member that returns from a partition counts as down until its hello arrives. */
+    RETURN_NOT_AWAITED(ScriptedScenario.HELLO_OF_RETURNING_MEMBER_LATE, "MembershipView", Change.NO, "mayBeReturning"),
+
     /** Every lease needs every voter. */
     COMMIT_RENEWS_NOTHING(ScriptedScenario.ONE_MEMBER_SILENT, "Lease", Change.NO, "renewFromCommit"),
 

@@ -178,6 +178,12 @@ enum ScriptedScenario {
     /** A voter leaves during an outage, and restarts on another side of a partition. */
     RESIGNED_VOTER_RESTARTS(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::resignedVoterRestarts),
 
+    /** A voter is killed directly after it has begun to leave during an outage. */
+    LEAVING_VOTER_KILLED(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::leavingVoterKilled),
+
+    /** After a partition, a member's claims arrive before its hello message. */
+    HELLO_OF_RETURNING_MEMBER_LATE(new Divergence(), SlowMemberScenarios::helloOfReturningMemberLate),
+
     /** A voter leaves while its eviction of the other one has not been committed. */
     EVICTOR_LEAVES(new DatabaseArbiter(Duration.ofMinutes(2)), SlowMemberScenarios::evictorLeaves),
 

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * The steps of each {@link ScriptedScenario} with members that are slow, silent or
- * leaving under a database arbiter.
+ * leaving, mostly under a database arbiter.
  */
 final class SlowMemberScenarios {
 
@@ -135,6 +135,34 @@ final class SlowMemberScenarios {
         simulation.sides().split(List.of(successor), 5, 10);
         stage.advance(10_000);
         assertThat(stage.a().active()).containsKey(key);
+    }
+
+    static void leavingVoterKilled(ScenarioCluster stage) {
+        ChildKey key = run(stage, stage.a(), stage.b());
+        stage.simulation().arbiter().outage(LONG);
+        stage.advance(1500);
+        stage.c().drain();
+        if (!stage.advanceUntil(300, () -> !stage.c().isAlive())) {
+            stage.simulation().kill(stage.c());
+        }
+        assertThat(stage.advanceUntil(5000, () -> !stage.a().active().containsKey(key))).as("waited").isFalse();
+    }
+
+    static void helloOfReturningMemberLate(ScenarioCluster stage) {
+        ChildKey key = stage.child(stage.b(), stage.a());
+        stage.simulation().sides().split(List.of(stage.b()), 5, 10);
+        stage.advance(15_000);
+        stage.start(key, stage.b());
+        stage.awaitActive(key, stage.b());
+        stage.simulation()
+            .network()
+            .delayRule((from, _, message) -> Duration
+                .ofMillis((from == stage.b() && message instanceof Message.Hello) ? 1500 : 0));
+        stage.simulation().sides().merge();
+        stage.advance(500);
+        // The request makes this member read the claim from the merged map.
+        stage.start(key, stage.a());
+        assertThat(stage.advanceUntil(5000, () -> stage.a().running().containsKey(key))).as("evictions").isFalse();
     }
 
     static void evictorLeaves(ScenarioCluster stage) {

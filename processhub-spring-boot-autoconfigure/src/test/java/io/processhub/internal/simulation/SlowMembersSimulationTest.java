@@ -320,7 +320,7 @@ class SlowMembersSimulationTest {
      * The shutdown timeout, or the orchestrator, ends them before their work has ended.
      */
     @ParameterizedTest
-    @CsvSource({ "1, 3000", "2, 6000" })
+    @CsvSource({ "1, 300", "2, 300", "1, 3000", "2, 3000", "2, 6000" })
     void membersThatCannotHandOverDuringAnOutageStopNobodyElse(int count, int millis) {
         Seeds.run(6, (seed) -> {
             Tenants tenants = new Tenants(seed, PRESET, 3);
@@ -452,6 +452,24 @@ class SlowMembersSimulationTest {
         PartitionToleranceStrategy arbiter = new LoneVoterArbiter(Duration.ofSeconds(30), Duration.ofSeconds(10));
 
         assertThat(Seeds.sum(20, (seed) -> Chaos.fightSlowly(seed, arbiter))).isPositive();
+    }
+
+    @Test
+    void membersThatResignTogetherAllFinishTheirWork() {
+        Seeds.run(6, (seed) -> {
+            Tenants tenants = new Tenants(seed, PRESET, 3);
+            List<SimNode> leaving = List.copyOf(tenants.nodes().subList(1, 3));
+            tenants.stage.simulation().setup().slowDownWork();
+            tenants.arbiter().outage(Duration.ofSeconds(100));
+            tenants.watch(1500);
+            leaving.forEach(SimNode::drain);
+            assertThat(tenants.stage.advanceUntil(40_000,
+                    () -> leaving.stream().anyMatch((node) -> node.isAlive() && !node.leaseLeft().isPositive())))
+                .as("suspended")
+                .isFalse();
+            assertThat(leaving).noneMatch(SimNode::isAlive);
+            assertThat(tenants.allRunWithin(0)).isTrue();
+        });
     }
 
 }

@@ -38,9 +38,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 class VotingScenariosTest {
 
     /** The mutants that are safe, but cause needless waits or evictions. */
-    private static final Set<Mutant> DELAYING = Set.of(Mutant.COMMIT_RENEWS_NOTHING, Mutant.OWN_PAUSE_COUNTED,
-            Mutant.LEASE_NEVER_EXTENDED, Mutant.MINORITY_EVICTS_AT_ONCE, Mutant.MAJORITY_SHOWS_NO_PRESENCE,
-            Mutant.MOVE_IGNORES_SILENCE, Mutant.REMOVAL_IGNORES_SILENCE);
+    private static final Set<Mutant> DELAYING = Set.of(Mutant.RESIGNS_LATE, Mutant.RETURN_NOT_AWAITED,
+            Mutant.COMMIT_RENEWS_NOTHING, Mutant.OWN_PAUSE_COUNTED, Mutant.LEASE_NEVER_EXTENDED,
+            Mutant.MINORITY_EVICTS_AT_ONCE, Mutant.MAJORITY_SHOWS_NO_PRESENCE, Mutant.MOVE_IGNORES_SILENCE,
+            Mutant.REMOVAL_IGNORES_SILENCE);
 
     private static final int SEEDS = 2;
 
