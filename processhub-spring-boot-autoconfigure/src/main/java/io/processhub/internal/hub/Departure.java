@@ -24,6 +24,9 @@ final class Departure {
 
     private static final Logger log = EscapingLogger.of(Departure.class);
 
+    /** How long the final request may take if the arbiter has already failed. */
+    private static final Duration OUTAGE_TIMEOUT = Duration.ofSeconds(2);
+
     private final HubSetup setup;
 
     private final MemberContext member;
@@ -106,7 +109,8 @@ final class Departure {
         if (request != null) {
             Thread.sleep(coordinator.finalRequestDelay());
         }
-        long deadline = Time.after(this.setup.removalTimeout());
+        long deadline = Time
+            .after((coordinator.arbiterFailure() == null) ? this.setup.removalTimeout() : OUTAGE_TIMEOUT);
         try {
             while (request != null) {
                 ArbiterRecord response = this.setup.arbiter()
@@ -119,9 +123,11 @@ final class Departure {
             }
         }
         catch (ExecutionException | TimeoutException ex) {
-            log.info(
-                    "Hub {}: The arbiter database did not confirm this member's departure, so new members may wait"
-                            + " for processhub.partition-tolerance.database.outage: {}",
+            log.warn(
+                    "Hub {}: Failed to record in the arbiter database that all members have left. Unless another member"
+                            + " records it, new members run no children until processhub.partition-tolerance.database.outage"
+                            + " (lone-outage after a single member) has passed, or resetClusterSize is called."
+                            + " If the database is behind a local proxy, stop the proxy after the application. Cause: {}",
                     this.setup.hubId(), FailureText.withRoot(ex));
         }
 

@@ -183,6 +183,7 @@ final class VoterReplacement {
             this.member.warn("This member cannot reach any voter that the arbiter database lists: "
                     + LiveVoterSelector.voters(last.voterSet()).keySet()
                     + ". If they are running, check the network and whether another cluster shares the database."
+                    + " Otherwise they were killed, or lost the database or its proxy before they had shut down."
                     + " Children start here after those voters have left, or have been out of contact with the "
                     + "database for " + this.outage.toSeconds() + " s (processhub.partition-tolerance.database.outage),"
                     + " or after resetClusterSize is called.");

@@ -18,6 +18,7 @@ import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.ConcurrentBag;
 import com.zaxxer.hikari.util.ConcurrentBag.IConcurrentBagEntry;
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ final class HikariReserve implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofNanos(500_000);
 
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Hikari itself would wait up to 30 s for a login to a database that hangs. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final HikariDataSource pool;
 
@@ -258,7 +262,12 @@ final class HikariReserve implements AutoCloseable {
     public void close() {
         HikariDataSource extra = this.reserve;
         if (extra != null) {
-            extra.close();
+            try {
+                var _ = Threads.platform("processhub-reserve-close").start(extra::close).join(CLOSE_TIMEOUT);
+            }
+            catch (InterruptedException ex) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
