@@ -189,7 +189,8 @@ public final class Checkpoints {
      */
     public void fenced(StateClaim claim, long by) {
         this.throttle.warn("fenced",
-                "Child {} was fenced: the store no longer has its state as this instance knows it (stored epoch {}, local epoch {}). Stopping the local instance.",
+                "Child {} was fenced: the store no longer has its state as this instance knows it (stored epoch {}, local epoch {}). Stopping the local instance."
+                        + " Under processhub.partition-tolerance.strategy=divergence, this also happens if the other side of a network partition has started the child.",
                 claim.key(), by, claim.epoch());
     }
 
