@@ -116,7 +116,8 @@
  * <p>
  * Rows of {@code PROCESSHUB_STATE} whose {@code hub_id} begins with {@code @cluster/} are
  * not states. Each running member updates one every 3 s, so that members can report a
- * second cluster on the same tables.
+ * second cluster on the same tables. On a multi-primary database, rows that begin with
+ * {@code @writers/} likewise name the node through which each member writes.
  */
 @NullMarked
 package io.processhub.durability;

@@ -37,6 +37,8 @@ public final class DatabaseEndpoint implements AutoCloseable {
 
     private volatile Host host;
 
+    private volatile @Nullable Host alternate;
+
     private volatile Duration latency = Duration.ZERO;
 
     private volatile @Nullable String pauseAt;
@@ -131,8 +133,8 @@ public final class DatabaseEndpoint implements AutoCloseable {
         while (this.host.vanished().get() && !this.server.isClosed()) {
             Thread.sleep(100);
         }
-        Host target = this.host;
-        this.connections.incrementAndGet();
+        Host other = this.alternate;
+        Host target = (this.connections.incrementAndGet() % 2 == 0 && other != null) ? other : this.host;
         try (Socket database = new Socket(InetAddress.getLoopbackAddress(), target.port())) {
             start(() -> forward(client.getInputStream(), database, target));
             return forward(new LateStream(database.getInputStream(), () -> this.latency), client, target);
@@ -197,6 +199,11 @@ public final class DatabaseEndpoint implements AutoCloseable {
 
     public void resume() {
         this.resumed.complete(null);
+    }
+
+    /** Send every second new connection to another server, as a load balancer does. */
+    public void alternateWith(String databaseUrl) {
+        this.alternate = new Host(databaseUrl);
     }
 
     public void switchTo(String databaseUrl) {

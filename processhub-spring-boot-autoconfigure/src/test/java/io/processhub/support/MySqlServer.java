@@ -3,9 +3,12 @@ package io.processhub.support;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+
+import static org.awaitility.Awaitility.await;
 
 /**
  * A MySQL server. The path is not searched, because MariaDB also installs a
@@ -19,17 +22,37 @@ public final class MySqlServer extends DatabaseServer {
             "bin", "mysqld");
 
     /** Start the server, or skip the test with a message if MySQL is not installed. */
-    public static MySqlServer startOrSkip() {
+    public static MySqlServer startOrSkip(String... options) {
         Prerequisites.require(Files.isExecutable(PROGRAM), "not tested with MySQL: " + PROGRAM + " does not exist"
                 + " (.ci/run installs it if micromamba is available; or set PROCESSHUB_MYSQL_HOME to an installation)");
-        return new MySqlServer();
+        return new MySqlServer(options);
     }
 
-    private MySqlServer() {
+    /**
+     * Start a server of a replication group in multi-primary mode.
+     * @param seedPort the first server's {@code groupPort}
+     */
+    public static MySqlServer startPrimaryOfGroupOrSkip(int groupPort, int seedPort) {
+        MySqlServer server = startOrSkip("--log-bin=binlog", "--performance-schema=on", "--server-id=" + groupPort,
+                "--gtid-mode=on", "--enforce-gtid-consistency=on", "--report-host=127.0.0.1",
+                "--plugin-load-add=group_replication.so", "--group-replication-group-name=" + new UUID(1, seedPort),
+                "--group-replication-start-on-boot=off", "--group-replication-single-primary-mode=off",
+                "--group-replication-local-address=127.0.0.1:" + groupPort,
+                "--group-replication-group-seeds=127.0.0.1:" + seedPort,
+                "--group-replication-bootstrap-group=" + (groupPort == seedPort));
+        server.jdbc().execute("reset binary logs and gtids");
+        server.jdbc().execute("start group_replication user = 'root'");
+        await().until(() -> server.jdbc().queryForList("select @@read_only", Integer.class).contains(0));
+        return server;
+    }
+
+    private MySqlServer(String... options) {
         super(System.getProperty("user.name"));
         run(server("--initialize-insecure"));
-        start("KILL", server("--bind-address=127.0.0.1", "--port=" + port(),
-                "--socket=" + this.directory.resolve("socket"), "--mysqlx=off"));
+        List<String> command = server("--bind-address=127.0.0.1", "--port=" + port(),
+                "--socket=" + this.directory.resolve("socket"), "--mysqlx=off");
+        command.addAll(List.of(options));
+        start("KILL", command);
     }
 
     private List<String> server(String... arguments) {

@@ -74,9 +74,9 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
             if (shouldCreateSchema(properties, database)) {
                 createTables(tables, database);
             }
-            boolean reachable = requireTables(tables, database);
-            connections = HubDataSources.forStores(database, size, limit,
-                    HubDataSources.isDedicated(database, beans, databases), tables, reachable);
+            boolean dedicated = HubDataSources.isDedicated(database, beans, databases);
+            boolean reachable = requireTables(tables, database, dedicated);
+            connections = HubDataSources.forStores(database, size, limit, dedicated, tables, reachable);
             if (reachable && connections instanceof HubConnectionPool own) {
                 own.awaitFirstConnection();
             }
@@ -177,7 +177,7 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
     }
 
     /** Verify the tables, and return whether the database is reachable. */
-    private static boolean requireTables(DurableTables tables, DataSource database) {
+    private static boolean requireTables(DurableTables tables, DataSource database, boolean dedicated) {
         boolean missing;
         Dialect dialect;
         Dialect.UnsafeSetting unsafe;
@@ -208,6 +208,12 @@ record DurableDatabase(DataSource source, DataSource connections, DurableTables 
         SchemaCheck.reportCollation(database, tables.prefix() + "CHILD");
         SchemaCheck.reportCollation(database, tables.prefix() + "STATE");
         dialect.reportSettings(new JdbcTemplate(database), tables.prefix() + "CHILD");
+        if (!dedicated && dialect.hasPooler(database)) {
+            log.warn("The hub and the application reach the database through the same pooler, such as PgBouncer."
+                    + " If the application's transactions hold all its server connections, the hub can neither save states"
+                    + " nor reach its arbiter. Define a DataSource bean with @ProcessHubDataSource that bypasses the"
+                    + " pooler, or uses another user or database alias.");
+        }
         return true;
     }
 

@@ -39,6 +39,7 @@ import io.processhub.internal.event.Hooks;
 import io.processhub.internal.hazelcast.DatabaseDirectory;
 import io.processhub.internal.hazelcast.MemberTls;
 import io.processhub.internal.hazelcast.OtherClusterDetector;
+import io.processhub.internal.hazelcast.SingleWriterCheck;
 import io.processhub.internal.hazelcast.TrainingRun;
 import io.processhub.internal.hazelcast.map.HazelcastRegistryMap;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
@@ -63,6 +64,7 @@ import io.processhub.internal.store.jdbc.CustomStores;
 import io.processhub.internal.store.jdbc.JdbcPresenceTable;
 import io.processhub.internal.store.jdbc.session.PrimaryServer;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
+import io.processhub.internal.store.jdbc.session.WritableNodes;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.type.SpringChildTypes;
@@ -207,6 +209,8 @@ public final class HubBeans {
                 this.properties.durability()::checkedCheckpointDelay);
         if (!hasCustomStore()) {
             DurableDatabase database = get(DurableDatabase.class);
+            // A member that is rejected must not have joined the cluster.
+            get(SingleWriterCheck.class);
             DurableStores plain = DurableStores.monitored(get(RegistryStore.class), get(DurableStates.class), delay,
                     List.of());
             return new DurableStores(database.childTable(configuredKeys(), plain.monitor()), plain.states(), delay,
@@ -461,12 +465,25 @@ public final class HubBeans {
                 ExpectedFailover.of(effectiveSettings(), node.heartbeat()).text());
     }
 
+    SingleWriterCheck singleWriter() {
+        DurableDatabase database = get(DurableDatabase.class);
+        SqlExecutor executor = new SqlExecutor(database.connections(), database.timeout());
+        WritableNodes nodes = new WritableNodes(database.connections(), executor);
+        SingleWriterCheck check = new SingleWriterCheck(
+                new JdbcPresenceTable(executor, database.tables().prefix() + "STATE", "@writers/" + database.hubId()),
+                nodes::current);
+        if (!TrainingRun.isActive()) {
+            check.start(nodes::alternating);
+        }
+        return check;
+    }
+
     OtherClusterDetector otherClusters() {
         DurableDatabase database = get(DurableDatabase.class);
         HubNode node = get(HubNode.class);
         OtherClusterDetector detector = new OtherClusterDetector(
                 new JdbcPresenceTable(new SqlExecutor(database.connections(), database.timeout()),
-                        database.tables().prefix() + "STATE", database.hubId()),
+                        database.tables().prefix() + "STATE", "@cluster/" + database.hubId()),
                 this.properties.hubId());
         if (!this.properties.cluster().callOnly() && !TrainingRun.isActive()) {
             detector.start(node.hazelcast(), node.cluster().address(),

@@ -19,6 +19,7 @@ import io.processhub.internal.autoconfigure.properties.StaticChildren;
 import io.processhub.internal.event.EventRelay;
 import io.processhub.internal.event.Hooks;
 import io.processhub.internal.hazelcast.OtherClusterDetector;
+import io.processhub.internal.hazelcast.SingleWriterCheck;
 import io.processhub.internal.hub.HubConfigSummary;
 import io.processhub.internal.hub.HubLifecycle;
 import io.processhub.internal.hub.HubParts;
@@ -174,6 +175,7 @@ public final class HubRegistrar implements BeanRegistrar {
             add("processHubMaps", HubMaps.class, HubBeans::maps);
             if (store == Store.JDBC) {
                 addJdbcStores();
+                add("processHubSingleWriter", SingleWriterCheck.class, HubBeans::singleWriter);
             }
             if (store != Store.NONE) {
                 add("processHubDurableStores", DurableStores.class, HubBeans::stores);

@@ -1,5 +1,6 @@
 package io.processhub.internal.transaction;
 
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -16,6 +17,7 @@ import io.processhub.ChildCallException;
 import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.ProcessHubTemplate;
+import io.processhub.Quorum;
 import io.processhub.StoredEntities;
 import io.processhub.durability.DurableTables;
 import io.processhub.durability.ProcessHubDataSource;
@@ -75,6 +77,8 @@ class ManagedDatabaseClusterTest {
     private static final String ARBITER = "processhub.partition-tolerance.strategy=database";
 
     private static final String SESSIONS = "select id from information_schema.processlist where db = 'hub' and id <> connection_id()";
+
+    private static final String SHARED_POOLER = "through the same pooler";
 
     /** The statements of the manual. */
     private static final String[] GRANTS = """
@@ -259,13 +263,14 @@ class ManagedDatabaseClusterTest {
     }
 
     @Test
-    void pgBouncerPoolThatCallersExhaustFailsCallsUntilItIsReleased() throws Throwable {
+    void pgBouncerPoolThatCallersExhaustFailsCallsUntilItIsReleased(CapturedOutput output) throws Throwable {
         try (PostgresServer server = PostgresServer.startOrSkip();
                 PgBouncer proxy = PgBouncer.startOrSkip(server, 3);
                 AccountCluster cluster = new AccountCluster(proxy.url("app"), ARBITER,
                         "processhub.durability.time-limit=3s", "processhub.durability.transaction-idle-timeout=2s")) {
             exercise(cluster);
 
+            assertThat(output).contains(SHARED_POOLER);
             Handle stateless = cluster.create("stateless");
             stateless.call().transactional(script((a) -> {
                 a.insert(1);
@@ -284,11 +289,12 @@ class ManagedDatabaseClusterTest {
     }
 
     @Test
-    void pgBouncerPoolOfItsOwnKeepsTheHubWorking() throws Throwable {
+    void pgBouncerPoolOfItsOwnKeepsTheHubWorking(CapturedOutput output) throws Throwable {
         try (PostgresServer server = PostgresServer.startOrSkip();
                 PgBouncer proxy = PgBouncer.startOrSkip(server, 3);
                 AccountCluster cluster = new AccountCluster(proxy.url("app"), List.of(Accounts.class, HubPool.class),
                         ARBITER, "test.hub-database=" + proxy.url("hub"))) {
+            assertThat(output).doesNotContain(SHARED_POOLER);
             exercise(cluster);
             Handle account = cluster.create("durable");
             whileExhausted(proxy.url("app"), () -> {
@@ -367,6 +373,49 @@ class ManagedDatabaseClusterTest {
                 onFirst.execute("do 0");
             })).isInstanceOf(ChildCallException.class);
             await().ignoreExceptions().untilAsserted(() -> account.assertBooked(1L, 2L));
+        }
+    }
+
+    @Test
+    void galeraWithSeveralWritersIsRejected() throws Exception {
+        int port = FreePorts.first(6);
+        try (MariaDbServer first = MariaDbServer.startGaleraNodeOrSkip(port, port);
+                MariaDbServer second = MariaDbServer.startGaleraNodeOrSkip(port + 3, port)) {
+            assertOnlyOneWriterIsAccepted(first.url(), second.url());
+        }
+    }
+
+    @Test
+    void groupReplicationWithSeveralWritersIsRejected() throws Exception {
+        int port = FreePorts.first(2);
+        try (MySqlServer first = MySqlServer.startPrimaryOfGroupOrSkip(port, port);
+                MySqlServer second = MySqlServer.startPrimaryOfGroupOrSkip(port + 1, port)) {
+            assertOnlyOneWriterIsAccepted(first.url(), second.url());
+        }
+    }
+
+    private static void assertOnlyOneWriterIsAccepted(String first, String second) throws IOException {
+        try (DatabaseEndpoint balancer = new DatabaseEndpoint(first);
+                TestApplications cluster = TestApplications.withPreset(first)) {
+            ProcessHubTemplate hub = cluster.startHub(Counters.Worker.class,
+                    "processhub.durability.initialize-schema=always");
+            cluster.startHub(Counters.Worker.class, "test.database=" + balancer.url());
+            await().until(() -> hub.quorum().equals(new Quorum(true, 2, 2)));
+            assertThatThrownBy(() -> cluster.startHub(Counters.Worker.class, "test.database=" + second))
+                .hasStackTraceContaining("running members write through");
+            assertThat(hub.entity(CounterApi.class, "a").add(1)).isOne();
+        }
+        try (DatabaseEndpoint balancer = new DatabaseEndpoint(first);
+                TestApplications cluster = TestApplications.withPreset(first)) {
+            balancer.alternateWith(second);
+            assertThatThrownBy(() -> cluster.startHub(Counters.Worker.class, "test.database=" + balancer.url()))
+                .hasStackTraceContaining("connections alternate between");
+
+            // A member that was killed before a switch has left its row.
+            cluster.jdbc()
+                .update("insert into PROCESSHUB_STATE (hub_id, child_key, start_id, epoch, version, content) values ('@writers/default', 'killed', 0, 0, ?, 'former node')",
+                        System.currentTimeMillis());
+            cluster.startHub(Counters.Worker.class, "test.database=" + second);
         }
     }
 

@@ -13,12 +13,10 @@ import io.processhub.internal.store.jdbc.session.SqlExecutor;
  * Lists the members that use a hub's tables, whatever their cluster. The rows are in
  * {@code PROCESSHUB_STATE}, because applications that do not discover members through the
  * database have no member table. No hub can have their {@code hub_id}.
+ *
+ * @param scope the {@code hub_id} of the rows, which begins with {@code @}
  */
-public record JdbcPresenceTable(SqlExecutor executor, String table, String hubId) implements MemberTable {
-
-    private String scope() {
-        return "@cluster/" + this.hubId;
-    }
+public record JdbcPresenceTable(SqlExecutor executor, String table, String scope) implements MemberTable {
 
     @Override
     public void write(Entry entry) {

@@ -119,6 +119,14 @@ public interface Dialect {
     }
 
     /**
+     * Return the name of a connection's server, without spaces, if it is one of several
+     * that accept writes to the same data.
+     */
+    default @Nullable String writableNode(Connection connection) throws SQLException {
+        return null;
+    }
+
+    /**
      * Return {@code null} if the database has no failover, so that its sessions need no
      * checks.
      */
@@ -200,6 +208,11 @@ public interface Dialect {
 
     default @Nullable UnsafeSetting findUnsafeSetting(DataSource database) {
         return null;
+    }
+
+    /** Return whether a proxy is known to share its server connections among clients. */
+    default boolean hasPooler(DataSource database) {
+        return false;
     }
 
     /** Log the settings that can make writes fail, or hide the data of a table. */

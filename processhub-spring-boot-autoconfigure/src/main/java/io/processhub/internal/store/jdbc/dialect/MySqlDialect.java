@@ -100,6 +100,20 @@ class MySqlDialect implements Dialect {
         return (values.size() == 2) ? String.join(" ", values) : null;
     }
 
+    /** Recognizes Galera, and Group Replication in multi-primary mode. */
+    @Override
+    public @Nullable String writableNode(Connection connection) throws SQLException {
+        List<String> settings = Sql.query(connection,
+                "show global variables where Variable_name in ('wsrep_on', 'group_replication_single_primary_mode')",
+                (row) -> row.getString(1) + "=" + row.getString(2));
+        if (!settings.contains("wsrep_on=ON") && !settings.contains("group_replication_single_primary_mode=OFF")) {
+            return null;
+        }
+        List<String> names = Sql.query(connection,
+                "select concat(@@hostname, ':', @@port) from dual where " + isPrimary(), (row) -> row.getString(1));
+        return names.isEmpty() ? null : names.getFirst();
+    }
+
     /**
      * A user sees only that user's sessions. A ping of a session in use would make
      * MariaDB's driver load the rest of a streamed result, and would reset

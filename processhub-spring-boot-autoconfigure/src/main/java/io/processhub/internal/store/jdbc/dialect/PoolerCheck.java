@@ -51,6 +51,18 @@ public final class PoolerCheck {
         }
     }
 
+    /** Return whether the connections lead to a pooler instead of the server. */
+    static boolean hasPooler(DataSource database) {
+        try (Connection connection = database.getConnection()) {
+            Connection physical = Dialects.physical(connection);
+            return Dialects.call(physical, "getBackendPID") != null && !isDirect(physical);
+        }
+        catch (SQLException ex) {
+            log.debug("Failed to check for a pooler.", ex);
+            return false;
+        }
+    }
+
     private static boolean namesStatements(Connection physical) {
         Object threshold = Dialects.call(physical, "getPrepareThreshold");
         return threshold != null && !threshold.equals(0);

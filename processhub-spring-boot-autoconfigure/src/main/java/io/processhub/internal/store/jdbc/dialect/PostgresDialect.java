@@ -158,6 +158,11 @@ final class PostgresDialect implements Dialect {
                 : null;
     }
 
+    @Override
+    public boolean hasPooler(DataSource database) {
+        return PoolerCheck.hasPooler(database);
+    }
+
     /** Log an error if the search path has several tables of the same name. */
     @Override
     public void reportSettings(JdbcTemplate jdbc, String table) {

@@ -59,6 +59,8 @@ public final class ArbiterConnection {
 
     private final AtomicReference<@Nullable Tracked> cached = new AtomicReference<>();
 
+    private volatile String timeoutHint = "";
+
     private volatile long replacedAt = Time.leaseNanos();
 
     /** Whether no request has been made since the last {@link #close}. */
@@ -100,8 +102,8 @@ public final class ArbiterConnection {
             catch (TimeoutException | InterruptedException ex) {
                 attempt.abandon();
                 result.completeExceptionally(new SQLException(
-                        attempt.timeout().isZero() ? "the connection no longer responds"
-                                : "no response within " + timeout.toMillis() + " ms (processhub.durability.time-limit)",
+                        attempt.timeout().isZero() ? "the connection no longer responds" : "no response within "
+                                + timeout.toMillis() + " ms (processhub.durability.time-limit)" + this.timeoutHint,
                         ex));
             }
         });
@@ -249,6 +251,7 @@ public final class ArbiterConnection {
         private @Nullable ArbiterRecord run(Tracked used) throws SQLException {
             boolean reusable = false;
             try {
+                ArbiterConnection.this.timeoutHint = used.dialect().timeoutHint();
                 attach(used.connection());
                 beginStep();
                 if (this.detectsDeath) {
