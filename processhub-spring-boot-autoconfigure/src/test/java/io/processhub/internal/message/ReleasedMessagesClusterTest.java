@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 
 import io.processhub.CallOptions;
+import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import stored4.StoredStates;
 import stored4.StoredStates.WalletApi;
+import stored7.StoredGroups;
+import stored7.StoredGroups.TallyApi;
 
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -43,6 +46,29 @@ class ReleasedMessagesClusterTest {
             jdbc.execute(new ClassPathResource("released/durable-postgresql-c212cecf.sql")
                 .getContentAsString(StandardCharsets.UTF_8));
             assertIntact(server.url(), jdbc, "2026-12-30T11:00:00Z", "processhub.preset=database");
+        }
+    }
+
+    @Tag("extended")
+    @Test
+    void groupsPrioritiesAndPausesAreRead() throws IOException {
+        try (TestDatabase server = TestDatabase.postgres()) {
+            server.jdbc()
+                .execute(new ClassPathResource("released/durable-postgresql-1193e669.sql")
+                    .getContentAsString(StandardCharsets.UTF_8));
+            try (ClusterTestKit kit = TestApplications.kit(StoredGroups.class)
+                .clock(new TestClock(Instant.parse("2027-01-01T11:00:00Z")))
+                .properties("spring.datasource.url=" + server.url(), "processhub.hub-id=stored",
+                        "processhub.preset=database", "processhub.messages.receivers.tally.max-per-second=20")
+                .start(1)) {
+                ProcessHubTemplate hub = kit.hub();
+                await().ignoreExceptions().until(() -> hub.entity(TallyApi.class, "delayed").add(0) == 30);
+                assertThat(hub.messagePauses()).hasSize(1);
+                assertThat(hub.entity(TallyApi.class, "paused").add(0)).isZero();
+                hub.resumeMessages(MessageSelector.ofGroup("acme Ü"));
+                await().until(() -> hub.entity(TallyApi.class, "paused").add(0) == 6);
+                assertThat(hub.entity(TallyApi.class, "keyed", CallOptions.idempotent("first")).add(7)).isEqualTo(7);
+            }
         }
     }
 
