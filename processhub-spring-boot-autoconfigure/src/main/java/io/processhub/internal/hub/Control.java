@@ -210,7 +210,7 @@ final class Control implements Participation {
 
         this.coordination.loop().stop();
         if (!this.coordination.hasEnded()) {
-            this.hosting.drain().sayGoodbye(this.coordination.members(), this.setup.cluster());
+            this.hosting.drain().sayGoodbye(this.coordination.members());
         }
         this.setup.cluster().close();
         this.hosting.stop();

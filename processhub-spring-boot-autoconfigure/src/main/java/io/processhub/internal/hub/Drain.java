@@ -43,7 +43,7 @@ final class Drain {
     /** How long children may take to stop after the handover has timed out. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-    /** How long this member keeps redirecting callers to the children's new members. */
+    /** How long this member keeps redirecting callers on a fast network. */
     private static final Duration REDIRECT_TIMEOUT = Duration.ofSeconds(1);
 
     /** The last part of the shutdown timeout, in which interrupted children move. */
@@ -66,6 +66,8 @@ final class Drain {
 
     private final MemberWork work;
 
+    private final Cluster cluster;
+
     private final BooleanSupplier quiet;
 
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
@@ -74,10 +76,9 @@ final class Drain {
 
     /**
      * Create a drain that has not begun.
-     * @param quiet whether calls to children on this member have ceased and all members
-     * have been notified that it is leaving
+     * @param quiet whether calls to children on this member have ceased
      */
-    Drain(String hubId, MemberId self, RegistryView view, ChildThreads threads, MemberWork work,
+    Drain(String hubId, MemberId self, RegistryView view, ChildThreads threads, MemberWork work, Cluster cluster,
             BooleanSupplier quiet) {
         this.hubId = hubId;
         this.self = self;
@@ -85,6 +86,7 @@ final class Drain {
         this.threads = threads;
         this.leaving = threads.host().member().shutdownFlag();
         this.work = work;
+        this.cluster = cluster;
         this.quiet = quiet;
     }
 
@@ -145,13 +147,28 @@ final class Drain {
      * They would not notice otherwise, because the Hazelcast node may stay in the cluster
      * after the hub has stopped.
      */
-    void sayGoodbye(List<Member> members, Cluster cluster) throws InterruptedException {
+    void sayGoodbye(List<Member> members) throws InterruptedException {
         if (this.threads.size() == 0) {
             members.stream()
                 .filter((member) -> !member.id().equals(this.self))
-                .forEach((member) -> cluster.send(member.node(), new Message.Goodbye(this.self)));
-            Polling.await(cluster::isIdle, REDIRECT_TIMEOUT);
+                .forEach((member) -> this.cluster.send(member.node(), new Message.Goodbye(this.self)));
+            Polling.await(this.cluster::isIdle, deliveryTimeout());
         }
+    }
+
+    /** A message waits for the delivery in front of it, and then for its own. */
+    private Duration deliveryTimeout() {
+        return REDIRECT_TIMEOUT.plus(this.cluster.roundTrip().multipliedBy(2));
+    }
+
+    /**
+     * Return the calls that are still in flight to their callers. The new locations reach
+     * them within one and a half round trips, and their last calls take as long to
+     * arrive.
+     */
+    private void redirectCallers(Duration remaining) throws InterruptedException {
+        Thread.sleep(Collections.min(List.of(this.cluster.roundTrip().multipliedBy(3), remaining)));
+        Polling.await(() -> this.quiet.getAsBoolean() && this.cluster.isIdle(), deliveryTimeout());
     }
 
     private boolean isDone(Duration timeout) throws InterruptedException {
@@ -212,7 +229,7 @@ final class Drain {
         }
         this.threads.interruptAll();
         if (Polling.await(() -> this.threads.size() == 0, STOP_TIMEOUT)) {
-            Polling.await(this.quiet, REDIRECT_TIMEOUT);
+            redirectCallers(timeout.minus(Time.since(begin)));
             log.info("Hub {}: Leaving after {} ms{}", this.hubId, Time.since(begin).toMillis(),
                     done ? "" : ", before all children were handed over; " + describePlacement());
         }

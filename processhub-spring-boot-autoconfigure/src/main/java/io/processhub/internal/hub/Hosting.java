@@ -82,7 +82,7 @@ final class Hosting implements IncomingCalls.Mailboxes {
                 setup.observer());
         this.threads = new ChildThreads(createHost(monitor), member.scheduler(), locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
-                this::isQuiet);
+                setup.cluster(), this::isQuiet);
         this.entityRequests = createEntityRequests(calling.starts());
         this.registry = new StatusOverlayRegistry(member.id(), member.view().records(), this.threads,
                 this.entityRequests, () -> member.gate().isOpen() && member.view().quorum().held());
@@ -116,7 +116,7 @@ final class Hosting implements IncomingCalls.Mailboxes {
     }
 
     private boolean isQuiet() {
-        return this.incoming.isQuiet() && this.setup.cluster().isIdle();
+        return this.incoming.isQuiet();
     }
 
     private CompletionStage<?> activateForCaller(ChildKey key, boolean called) {

@@ -1,5 +1,6 @@
 package io.processhub.internal.runtime;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +69,11 @@ public interface Cluster {
      * abandoned.
      */
     boolean isIdle();
+
+    /** Return how long the slowest node has recently taken to acknowledge messages. */
+    default Duration roundTrip() {
+        return Duration.ZERO;
+    }
 
     /**
      * Return whether this node is rejoining a cluster and has not merged its maps yet. It

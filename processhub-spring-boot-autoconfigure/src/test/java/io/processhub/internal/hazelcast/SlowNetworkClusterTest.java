@@ -3,7 +3,10 @@ package io.processhub.internal.hazelcast;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import com.hazelcast.cluster.Member;
@@ -11,14 +14,20 @@ import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
+import io.processhub.CallOptions;
 import io.processhub.ChildKey;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.Scope;
 import io.processhub.hazelcast.HazelcastConfigs;
 import io.processhub.internal.hazelcast.delivery.HazelcastCluster;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
 import io.processhub.internal.store.StateClaim;
+import io.processhub.support.Counters;
+import io.processhub.support.Counters.CounterApi;
 import io.processhub.support.HazelcastMembers;
 import io.processhub.support.NetworkDelay;
 import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +50,40 @@ class SlowNetworkClusterTest {
 
             assertThat(claims.stream().map((claim) -> store.confirm(claim, 1, new byte[] { 42 })).toList())
                 .allSatisfy((write) -> assertThat(TestApplications.get(write).version()).isOne());
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void leavingMemberRedirectsTheCallsThatAreInFlight() {
+        try (TestDatabase database = TestDatabase.postgres();
+                TestApplications cluster = TestApplications.withPreset(database.url(),
+                        "processhub.durability.initialize-schema=always", "processhub.cluster.silence-timeout=30s",
+                        "processhub.lease-duration=8s", "processhub.shutdown-timeout=2m",
+                        "spring.lifecycle.timeout-per-shutdown-phase=3m");
+                NetworkDelay network = new NetworkDelay()) {
+            List<ProcessHubTemplate> hubs = cluster.startAll(2, Counters.Worker.class);
+            CallOptions patient = CallOptions.defaults().withTimeout(TestApplications.LONG);
+            List<CounterApi> counters = IntStream.range(0, 10)
+                .mapToObj((i) -> hubs.getFirst().entity(CounterApi.class, "c" + i, patient))
+                .toList();
+            counters.forEach((counter) -> counter.add(1));
+            await().until(() -> !hubs.getLast().children(Scope.LOCAL).isEmpty());
+            network.setRoundTrip(Duration.ofSeconds(4));
+            AtomicBoolean left = new AtomicBoolean();
+            List<CompletableFuture<Void>> callers = counters.stream()
+                .map((counter) -> CompletableFuture.runAsync(() -> {
+                    while (!left.get()) {
+                        counter.add(0);
+                        LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+                    }
+                }, Thread::startVirtualThread))
+                .toList();
+
+            cluster.context(hubs.getLast()).close();
+
+            left.set(true);
+            assertThat(callers).allSatisfy((caller) -> assertThat(caller).succeedsWithin(TestApplications.LONG));
         }
     }
 

@@ -76,6 +76,10 @@ final class DeliveryQueue {
      */
     private volatile boolean oneWayAllowed;
 
+    private volatile long lastRoundTrip;
+
+    private volatile long previousRoundTrip;
+
     /**
      * Create an empty queue.
      * @param timeout how long an unacknowledged delivery delays the next one
@@ -160,6 +164,13 @@ final class DeliveryQueue {
         }
     }
 
+    /**
+     * Return the shorter of the last two round trips, because one may include a pause.
+     */
+    long roundTripNanos() {
+        return Math.min(this.lastRoundTrip, this.previousRoundTrip);
+    }
+
     private boolean awaitsReceipt() {
         return this.unconfirmed != null && !this.carrier.receipts().isConfirmed(this.unconfirmed.number());
     }
@@ -167,12 +178,15 @@ final class DeliveryQueue {
     private void deliver() {
         List<Parcel> parcels = next();
         if (!parcels.isEmpty()) {
+            long sentAt = Time.nanos();
             CompletableFuture<?> begun = begin(parcels);
             if (this.urgent || !this.carrier.repeats()) {
                 this.timer.watch(begun);
             }
             begun.whenComplete((delivered, failure) -> {
                 this.oneWayAllowed = Boolean.TRUE.equals(delivered) && parcels.size() <= 2;
+                this.previousRoundTrip = this.lastRoundTrip;
+                this.lastRoundTrip = Boolean.TRUE.equals(delivered) ? Time.nanos() - sentAt : 0;
                 if (failure != null) {
                     log.debug("{} messages to node {} were not acknowledged.", parcels.size(), this.node, failure);
                 }

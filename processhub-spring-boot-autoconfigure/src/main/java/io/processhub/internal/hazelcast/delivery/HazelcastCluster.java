@@ -1,5 +1,6 @@
 package io.processhub.internal.hazelcast.delivery;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -263,6 +264,12 @@ public final class HazelcastCluster implements Cluster {
     @Override
     public boolean isIdle() {
         return this.queues.values().stream().allMatch((to) -> to.others().isIdle());
+    }
+
+    @Override
+    public Duration roundTrip() {
+        return Duration
+            .ofNanos(this.queues.values().stream().mapToLong((to) -> to.others().roundTripNanos()).max().orElse(0));
     }
 
     @Override
