@@ -308,6 +308,11 @@ public final class CheckpointWriter {
         return this.writing;
     }
 
+    /** Return whether the latest write has failed. */
+    boolean isFailing() {
+        return this.failures > 0;
+    }
+
     synchronized boolean hasUnconfirmed() {
         return this.confirmed < this.required;
     }

@@ -296,14 +296,10 @@ public final class ChildState {
             EntitySettings settings = this.checkpoints.entities();
             Duration grace = (isInMap() && this.owner.needsLease()) ? settings.takeoverGrace() : Duration.ZERO;
             String problem;
-            // A schedule has no caller to time out. If it gave up, a late write would
-            // show
-            // its successor a run that never began.
             do {
                 problem = this.writer.awaitConfirmation(awaited, settings.saveTimeout(), grace);
             }
-            while (problem != null && ScheduleKeys.isSchedule(key().value()) && this.writer.isWriting()
-                    && this.owner.isActive());
+            while (problem != null && this.writer.isWriting() && waitsLonger(settings));
             // Without the lease, another member may already have started the child
             // without this write.
             if (problem == null && !this.owner.holdsClaim()) {
@@ -317,6 +313,21 @@ public final class ChildState {
             }
         }
         keysStored(keyCount);
+    }
+
+    /**
+     * Return whether to wait beyond the save timeout. A schedule has no caller to time
+     * out, and a late write would show its successor a run that never began. Otherwise, a
+     * write of several statements may be progressing on a slow database, where each
+     * statement has its own timeout and a restart would only add load.
+     */
+    private boolean waitsLonger(EntitySettings settings) {
+        if (ScheduleKeys.isSchedule(key().value())) {
+            return this.owner.isActive();
+        }
+        return settings.hasDerivedSaveTimeout() && this.row != null && !this.writer.isFailing()
+                && Objects.requireNonNull(this.checkpoints.store().database()).isResponding()
+                && this.owner.holdsClaim();
     }
 
     /**

@@ -14,7 +14,7 @@ import io.processhub.internal.time.Time;
  * @param maxConcurrentAlarms how many alarms a member runs at once
  * @param maxMemory the {@link MemoryBudget} in bytes
  * @param takeoverGrace how much longer a write to the state map waits for a silent
- * member, until that is removed
+ * member, until that is removed; zero if the application has set the save timeout
  */
 public record EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout, int maxConcurrentAlarms,
         long maxMemory, Duration takeoverGrace) {
@@ -41,6 +41,11 @@ public record EntitySettings(InstantSource clock, int maxActive, Duration saveTi
 
     public EntitySettings(InstantSource clock, int maxActive, Duration saveTimeout) {
         this(clock, maxActive, saveTimeout, DEFAULT.maxConcurrentAlarms(), DEFAULT.maxMemory(), Duration.ZERO);
+    }
+
+    /** Return whether the application has left the save timeout to the hub. */
+    boolean hasDerivedSaveTimeout() {
+        return this.takeoverGrace.isPositive();
     }
 
 }

@@ -30,6 +30,9 @@ public interface TransactionalStore {
      */
     boolean checkInstalled();
 
+    /** Return whether the database has responded recently, without querying it. */
+    boolean isResponding();
+
     Duration keyRetention();
 
     /** Return the keys that are stored and have not expired. */

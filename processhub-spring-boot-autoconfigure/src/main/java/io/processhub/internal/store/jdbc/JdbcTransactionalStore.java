@@ -138,6 +138,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     @Override
+    public boolean isResponding() {
+        return this.executor.isResponding();
+    }
+
+    @Override
     public Duration keyRetention() {
         return this.settings.keyRetention();
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import io.processhub.AlarmListener;
+import io.processhub.CallOptions;
 import io.processhub.ChildContext;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
@@ -118,6 +119,34 @@ class SlowDatabaseClusterTest {
     }
 
     @Test
+    void aWriteOfSeveralStatementsMayOutlastTheDefaultSaveTimeout() {
+        writeWithNamedMessages(
+                this.cluster.startHub(Application.class, "processhub.cluster.silence-timeout=5s",
+                        "processhub.partition-tolerance.database.lone-outage=1m"),
+                this.endpoint, Duration.ofMillis(1250));
+    }
+
+    @Tag("long")
+    @Test
+    void aWriteOfSeveralStatementsSucceedsOnMySqlAtTwoSeconds() throws IOException {
+        try (TestDatabase mySql = TestDatabase.mySql();
+                DatabaseEndpoint slow = new DatabaseEndpoint(mySql.url());
+                TestApplications members = TestApplications.withPreset(slow.url(),
+                        "processhub.durability.initialize-schema=always")) {
+            writeWithNamedMessages(members.startHub(Application.class), slow, Duration.ofSeconds(2));
+        }
+    }
+
+    private static void writeWithNamedMessages(ProcessHubTemplate hub, DatabaseEndpoint endpoint, Duration latency) {
+        CallOptions patient = CallOptions.defaults().withTimeout(TestApplications.LONG);
+        hub.entity(TaskApi.class, "sender", patient).plan();
+        endpoint.delayResponses(latency);
+        hub.entity(TaskApi.class, "sender", patient.withIdempotencyKey("key")).plan();
+        assertThat(activations).containsExactly("sender");
+        endpoint.delayResponses(Duration.ZERO);
+    }
+
+    @Test
     void manyDelayedMessagesAreDelivered() {
         ProcessHubTemplate hub = this.cluster.startAll(1, Application.class).getFirst();
         Instant due = Instant.now().plus(Duration.ofHours(1));
@@ -157,6 +186,8 @@ class SlowDatabaseClusterTest {
 
         void remind();
 
+        void plan();
+
         void notice();
 
     }
@@ -168,7 +199,10 @@ class SlowDatabaseClusterTest {
 
         private final ChildContext<Void> child;
 
-        Task(State<Integer> count, ChildContext<Void> child) {
+        private final ProcessHubTemplate hub;
+
+        Task(State<Integer> count, ChildContext<Void> child, ProcessHubTemplate hub) {
+            this.hub = hub;
             this.count = count;
             this.child = child;
             activations.add(child.entityId());
@@ -182,6 +216,13 @@ class SlowDatabaseClusterTest {
         @Override
         public void remind() {
             this.child.setAlarm(Instant.now().plusSeconds(1));
+        }
+
+        @Override
+        public void plan() {
+            increment();
+            List.of("first", "second")
+                .forEach((name) -> this.hub.send(message(name).named(name).after(Duration.ofHours(1))));
         }
 
         @Override

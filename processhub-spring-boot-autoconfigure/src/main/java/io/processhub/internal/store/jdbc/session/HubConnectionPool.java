@@ -77,7 +77,7 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
 
     private Object currentTarget = "";
 
-    private final AtomicLong responses = new AtomicLong();
+    private final AtomicLong lastResponse = new AtomicLong(Time.nanos());
 
     private final Semaphore polls;
 
@@ -372,9 +372,9 @@ public final class HubConnectionPool extends AbstractDataSource implements AutoC
         return this.polls;
     }
 
-    /** Return the counter of the responses on all connections. */
-    AtomicLong responses() {
-        return this.responses;
+    /** Return the time of the last response on any connection. */
+    AtomicLong lastResponse() {
+        return this.lastResponse;
     }
 
     /** Reuse none of the current connections, including those that are borrowed. */

@@ -85,8 +85,8 @@ public final class SqlExecutor {
     /** How long the last commit took, in nanoseconds. */
     private volatile long commitTime;
 
-    /** Shared by all users of the hub's own pool. */
-    private final AtomicLong responses;
+    /** The time of the last response, shared by all users of the hub's own pool. */
+    private final AtomicLong lastResponse;
 
     private volatile Outage outage = new Outage("", Time.nanos());
 
@@ -138,7 +138,8 @@ public final class SqlExecutor {
         this.database = database;
         this.limit = limit;
         this.workLimit = workLimit;
-        this.responses = (database instanceof HubConnectionPool pool) ? pool.responses() : new AtomicLong();
+        this.lastResponse = (database instanceof HubConnectionPool pool) ? pool.lastResponse()
+                : new AtomicLong(Time.nanos());
     }
 
     /**
@@ -235,6 +236,11 @@ public final class SqlExecutor {
         }
     }
 
+    /** Return whether the database has responded within half of the timeout. */
+    public boolean isResponding() {
+        return Time.since(this.lastResponse.get()).compareTo(this.limit.dividedBy(2)) <= 0;
+    }
+
     /** A row stays locked for as long as another writer's commit takes. */
     private long conflictTimeout() {
         return Math.clamp(3 * this.commitTime, this.limit.toNanos() / 10, this.limit.toNanos() / 2);
@@ -304,7 +310,7 @@ public final class SqlExecutor {
 
         private final Duration commitGrace;
 
-        private long seenResponses = SqlExecutor.this.responses.get();
+        private long seenResponse = SqlExecutor.this.lastResponse.get();
 
         /** When the waiting thread last saw a response to any operation. */
         private long respondedAt = Time.nanos();
@@ -327,7 +333,7 @@ public final class SqlExecutor {
         }
 
         private void responded() {
-            SqlExecutor.this.responses.incrementAndGet();
+            SqlExecutor.this.lastResponse.set(Time.nanos());
             beginStep();
         }
 
@@ -428,9 +434,9 @@ public final class SqlExecutor {
 
         /** The hub's pool serves each borrower in time, so any response is progress. */
         synchronized Duration timeout() {
-            long responses = SqlExecutor.this.responses.get();
-            if (responses != this.seenResponses) {
-                this.seenResponses = responses;
+            long lastResponse = SqlExecutor.this.lastResponse.get();
+            if (lastResponse != this.seenResponse) {
+                this.seenResponse = lastResponse;
                 this.respondedAt = Time.nanos();
                 if (connection() == null && SqlExecutor.this.database instanceof HubConnectionPool) {
                     beginStep();
