@@ -362,7 +362,7 @@ final class LocalChild {
     }
 
     void renewing(long epoch) {
-        this.renewal = (epoch > 0) ? epoch : this.renewal;
+        this.renewal = epoch;
     }
 
     /**

@@ -262,7 +262,7 @@ final class Migration {
      */
     private void onPrepareTimeout(ChildKey key, MoveQueue.Move move) {
         MemberId target = move.target();
-        if (this.moves.find(key) == move && move.step() == MoveQueue.Step.PREPARING && target != null) {
+        if (this.moves.find(key) == move && move.stage() == MoveQueue.Stage.PREPARING && target != null) {
             this.moves.missed(target);
             postpone(key, "member " + target + " did not respond in time", true);
         }
@@ -384,7 +384,7 @@ final class Migration {
         for (ChildKey key : arrived.keys()) {
             this.moves.runsOn(arrived.member(), key);
             MoveQueue.Move move = this.moves.find(key);
-            if (move != null && move.step() == MoveQueue.Step.RETIRING) {
+            if (move != null && move.stage() == MoveQueue.Stage.RETIRING) {
                 retired(key, move);
             }
         }

@@ -100,7 +100,7 @@ final class WorkWaits {
     /** Trigger the round that finds the slow children among those that are finishing. */
     void scheduleRound() {
         if (!this.member.now().isBefore(this.nextCheck)
-                && !this.moves.moving((_, move) -> move.step() == MoveQueue.Step.FINISHING).isEmpty()) {
+                && !this.moves.moving((_, move) -> move.stage() == MoveQueue.Stage.FINISHING).isEmpty()) {
             this.nextCheck = this.member.now().plus(SLOW_THRESHOLD);
             this.member.wakeAfter(SLOW_THRESHOLD);
         }

@@ -16,6 +16,7 @@ import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.message.Receivers;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Looks up where a child is, where it would be activated, or how it ended. Thread-safe.
  */
-record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gate) {
+record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gate) implements Receivers.Locator {
 
     @Nullable MemberId activatingMember(ChildKey key) {
         if (!EntityKeys.isEntity(key) || !this.hub.quorum().held() || !this.hub.settings().usesRanges()) {
@@ -49,7 +50,8 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
      * of its holder. Without one, it falls to an entity's owner, or else to the oldest
      * member.
      */
-    boolean isResponsibleFor(ChildKey key) {
+    @Override
+    public boolean isResponsibleFor(ChildKey key) {
         return this.self.equals(responsibleFor(key));
     }
 
@@ -84,8 +86,8 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
         return isResponsibleFor(key) || !this.hub.settings().usesRanges() && this.self.equals(oldestFor(key));
     }
 
-    /** Return the type of a child, or an empty text if it is unknown. */
-    String typeOf(ChildKey key) {
+    @Override
+    public String typeOf(ChildKey key) {
         return EntityKeys.isEntity(key) ? EntityKeys.type(key)
                 : Optional.ofNullable(this.hub.records().get(key)).map((row) -> row.spec().type()).orElse("");
     }
@@ -96,8 +98,8 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
                 && this.hub.quorum().held();
     }
 
-    /** Return whether no member has the type of an entity or of an existing child. */
-    boolean hasUndefinedType(ChildKey key) {
+    @Override
+    public boolean hasUndefinedType(ChildKey key) {
         return (EntityKeys.isEntity(key) || this.hub.records().find(key).isPresent()) && isUndefined(typeOf(key));
     }
 

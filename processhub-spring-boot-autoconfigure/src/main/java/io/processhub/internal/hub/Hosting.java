@@ -1,10 +1,13 @@
 package io.processhub.internal.hub;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 
 import io.processhub.ChildKey;
+import io.processhub.Member;
+import io.processhub.MemberId;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.call.IncomingCalls;
@@ -34,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * calls and messages that arrive for them. On a member that only calls, it stays empty,
  * but passes lookups and messages on to the workers. Thread-safe.
  */
-final class Hosting implements IncomingCalls.Mailboxes {
+final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.View {
 
     private final HubSetup setup;
 
@@ -72,12 +75,8 @@ final class Hosting implements IncomingCalls.Mailboxes {
         this.incoming = new IncomingCalls(member.id(), locator::recordOf, this, this::activateForCaller,
                 setup.types().json());
         this.delivery = new MessageDelivery(setup.states(), setup.types().json(),
-                new Receivers(locator::isResponsibleFor, locator::typeOf, locator::hasUndefinedType,
-                        this::activeMailbox, (key) -> activateForCaller(key, true), this.calls),
-                member.background(),
-                new Members(member.id(), member.view()::members, member.view()::knowsAllNodes, locator::responsibleFor,
-                        setup.cluster(), member::isReady, this.runningWork::isLeaving,
-                        setup.execution().connections()));
+                new Receivers(locator, this, this.calls), member.background(),
+                new Members(member.id(), this, setup.cluster(), setup.execution().connections()));
         this.sender = new MessageSender(setup.hubId(), this.delivery, setup.states(), setup.types().json(),
                 setup.observer());
         this.threads = new ChildThreads(createHost(monitor), member.scheduler(), locator::isClaimed);
@@ -119,7 +118,8 @@ final class Hosting implements IncomingCalls.Mailboxes {
         return this.incoming.isQuiet();
     }
 
-    private CompletionStage<?> activateForCaller(ChildKey key, boolean called) {
+    @Override
+    public CompletionStage<?> activateForCaller(ChildKey key, boolean called) {
         String rejection = this.checkpoints.memory().rejectActivation();
         return (rejection != null && this.member.locator().isResponsibleFor(key))
                 ? CompletableFuture.failedFuture(new RejectedExecutionException(rejection))
@@ -137,8 +137,34 @@ final class Hosting implements IncomingCalls.Mailboxes {
         return this.threads.mailbox(key, standingBy);
     }
 
-    private @Nullable ChildMailbox activeMailbox(ChildKey key) {
+    @Override
+    public @Nullable ChildMailbox activeMailbox(ChildKey key) {
         return this.threads.mailbox(key, false);
+    }
+
+    @Override
+    public List<Member> members() {
+        return this.member.view().members();
+    }
+
+    @Override
+    public boolean knowsAllNodes() {
+        return this.member.view().knowsAllNodes();
+    }
+
+    @Override
+    public @Nullable MemberId responsibleFor(ChildKey receiver) {
+        return this.member.locator().responsibleFor(receiver);
+    }
+
+    @Override
+    public boolean isReady() {
+        return this.member.isReady();
+    }
+
+    @Override
+    public boolean isLeaving() {
+        return this.runningWork.isLeaving();
     }
 
     /** Handle an input from a child. Called on the child's thread. */

@@ -5,7 +5,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,17 +21,15 @@ import org.jspecify.annotations.Nullable;
  * While members differ, a limit applies if any of them has it, with the strictest values.
  * A type belongs to the limit that the oldest of them has assigned it to.
  *
- * @param members all members, because each change moves receivers
- * @param nodes the node of each member that takes offers, which earlier versions do not
- * @param dispatcher the oldest of those that is not leaving
+ * @param nodes the node of each member, so that each change of the members counts
+ * @param dispatcher the oldest member that is not leaving
  */
-record ClusterLimits(Map<String, Limit> byName, Map<String, Limit> byType, Set<MemberId> members,
-        Map<MemberId, String> nodes, @Nullable MemberId dispatcher) {
+record ClusterLimits(Map<String, Limit> byName, Map<String, Limit> byType, Map<MemberId, String> nodes,
+        @Nullable MemberId dispatcher) {
 
     static ClusterLimits of(List<Member> members, Map<MemberId, List<Limit>> announced, List<Limit> own) {
-        List<Member> capable = members.stream().filter((member) -> announced.containsKey(member.id())).toList();
         List<Limit> all = new ArrayList<>();
-        capable.forEach((member) -> all.addAll(announced.getOrDefault(member.id(), List.of())));
+        members.forEach((member) -> all.addAll(announced.getOrDefault(member.id(), List.of())));
         all.addAll(own);
         Map<String, String> names = new LinkedHashMap<>();
         all.forEach((limit) -> limit.types().forEach((type) -> names.putIfAbsent(type, limit.name())));
@@ -48,9 +45,8 @@ record ClusterLimits(Map<String, Limit> byName, Map<String, Limit> byType, Set<M
         }
         Map<String, Limit> byType = new HashMap<>();
         byName.values().forEach((limit) -> limit.types().forEach((type) -> byType.put(type, limit)));
-        return new ClusterLimits(byName, byType, members.stream().map(Member::id).collect(Collectors.toSet()),
-                capable.stream().collect(Collectors.toMap(Member::id, Member::node)),
-                Stream.concat(capable.stream().filter((member) -> !member.isLeaving()), capable.stream())
+        return new ClusterLimits(byName, byType, members.stream().collect(Collectors.toMap(Member::id, Member::node)),
+                Stream.concat(members.stream().filter((member) -> !member.isLeaving()), members.stream())
                     .map(Member::id)
                     .findFirst()
                     .orElse(null));

@@ -115,7 +115,7 @@ final class FairQueue {
     private Predicate<Flow> paused = (_) -> false;
 
     /** What the dispatcher does next. */
-    sealed interface Step {
+    sealed interface Decision {
 
     }
 
@@ -123,15 +123,15 @@ final class FairQueue {
      * Read up to {@code limit} rows after a position, to find {@code wanted} new
      * receivers.
      */
-    record Read(Flow flow, long after, int limit, int wanted, long millis) implements Step {
+    record Read(Flow flow, long after, int limit, int wanted, long millis) implements Decision {
     }
 
     /** Offer a receiver a turn. */
-    record Offer(Flow flow, ChildKey receiver) implements Step {
+    record Offer(Flow flow, ChildKey receiver) implements Decision {
     }
 
     /** Wait for an event, or at most this long. */
-    record Wait(long nanos) implements Step {
+    record Wait(long nanos) implements Decision {
     }
 
     /**
@@ -240,7 +240,7 @@ final class FairQueue {
      * Return the next step.
      * @param unavailable whether a receiver's member takes no turns at the moment
      */
-    Step next(Predicate<Flow> paused, Predicate<ChildKey> unavailable, long now, long millis) {
+    Decision next(Predicate<Flow> paused, Predicate<ChildKey> unavailable, long now, long millis) {
         this.paused = paused;
         if (now - this.reviewedAt >= SECOND || millis >= this.nextDue) {
             review(now, millis);
@@ -255,7 +255,7 @@ final class FairQueue {
         for (Rotation rotation : this.priorities.stream()
             .sorted(Comparator.comparingLong((each) -> each.pass))
             .toList()) {
-            Step step = nextIn(rotation, unavailable.or(this.busy::containsKey), now, millis);
+            Decision step = nextIn(rotation, unavailable.or(this.busy::containsKey), now, millis);
             if (!(step instanceof Wait(long nanos))) {
                 return step;
             }
@@ -264,7 +264,7 @@ final class FairQueue {
         return new Wait(wait);
     }
 
-    private Step nextIn(Rotation rotation, Predicate<ChildKey> skipped, long now, long millis) {
+    private Decision nextIn(Rotation rotation, Predicate<ChildKey> skipped, long now, long millis) {
         long wait = Long.MAX_VALUE;
         for (var entries = rotation.groups.entrySet().iterator(); entries.hasNext();) {
             Map.Entry<String, SequencedSet<LaneWindow>> group = entries.next();
@@ -274,7 +274,7 @@ final class FairQueue {
             }
             Pace pace = this.groups.get(group.getKey());
             long delay = (pace != null) ? pace.delay(now) : 0;
-            Step step = (delay > 0) ? new Wait(delay) : nextIn(group.getValue(), skipped, now, millis);
+            Decision step = (delay > 0) ? new Wait(delay) : nextIn(group.getValue(), skipped, now, millis);
             if (step instanceof Offer offer) {
                 rotation.groups.putLast(group.getKey(), group.getValue());
                 this.virtualTime = rotation.pass;
@@ -297,7 +297,7 @@ final class FairQueue {
         return !lane.equals(this.lanes.get(lane.flow()));
     }
 
-    private Step nextIn(SequencedSet<LaneWindow> group, Predicate<ChildKey> skipped, long now, long millis) {
+    private Decision nextIn(SequencedSet<LaneWindow> group, Predicate<ChildKey> skipped, long now, long millis) {
         long wait = RECHECK;
         for (LaneWindow lane : group) {
             if (this.paused.test(lane.flow())) {

@@ -197,7 +197,7 @@ final class LimitDispatcher {
 
     private long stepOrReport() {
         try {
-            return this.members.ready().getAsBoolean() ? step() : RETRY;
+            return this.members.view().isReady() ? step() : RETRY;
         }
         catch (RuntimeException | Error ex) {
             if (!this.closed) {
@@ -219,17 +219,17 @@ final class LimitDispatcher {
                 && this.limit.types().stream().allMatch((type) -> pauses.holds(type, this.limit.name(), "", millis))) {
             return RETRY / 2;
         }
-        FairQueue.Step step;
+        FairQueue.Decision step;
         long recheck;
         synchronized (this) {
             expire(millis);
             recheck = !this.unavailable.isEmpty() ? OVERLOAD.toNanos()
                     : !this.turns.isEmpty() ? UNCONFIRMED.toNanos() / 2 : Long.MAX_VALUE;
-            step = this.unavailable.keySet().containsAll(this.cluster.members()) ? new FairQueue.Wait(recheck)
+            step = this.unavailable.keySet().containsAll(this.cluster.nodes().keySet()) ? new FairQueue.Wait(recheck)
                     : this.queue.next(
                             (flow) -> pauses.holds(flow.type(), this.limit.name(), flow.lane().groupKey(), millis),
                             (receiver) -> !this.unavailable.isEmpty()
-                                    && this.unavailable.containsKey(this.members.responsible().apply(receiver)),
+                                    && this.unavailable.containsKey(this.members.view().responsibleFor(receiver)),
                             Time.nanos(), millis);
         }
         switch (step) {
@@ -288,14 +288,12 @@ final class LimitDispatcher {
     private void offer(FairQueue.Offer offer) {
         long number = this.numbers.incrementAndGet();
         long millis = this.inboxes.now();
-        MemberId holder = this.members.responsible().apply(offer.receiver());
+        MemberId holder = this.members.view().responsibleFor(offer.receiver());
         String node = this.cluster.nodes().get(holder);
         synchronized (this) {
             if (holder == null || node == null) {
-                // A member of an earlier version polls for its own receivers. Any other
-                // holder is lost, and will be replaced.
-                boolean earlier = this.cluster.members().contains(holder);
-                this.queue.report(offer.receiver(), earlier ? TurnState.EMPTY : TurnState.LATER, Time.nanos(), millis);
+                // The holder is lost, and will be replaced.
+                this.queue.report(offer.receiver(), TurnState.LATER, Time.nanos(), millis);
                 return;
             }
             Duration timeout = UNCONFIRMED.plus(this.responseTimes.getOrDefault(holder, Duration.ZERO).multipliedBy(2));

@@ -51,7 +51,7 @@ final class LimitShare {
 
     private long window;
 
-    private final List<Permit> permits = new ArrayList<>();
+    private final List<Slot> permits = new ArrayList<>();
 
     private final Map<String, Long> absentSince = new HashMap<>();
 
@@ -82,7 +82,7 @@ final class LimitShare {
     }
 
     /** The right to attempt one message. */
-    static final class Permit {
+    static final class Slot {
 
         private @Nullable Long startedAt;
 
@@ -161,14 +161,14 @@ final class LimitShare {
      * message. The window of a quick message therefore begins at its end. For a slow one,
      * it begins as much later as the message is slower than usual, as on a new member.
      */
-    private boolean isRecent(Permit permit, long now) {
+    private boolean isRecent(Slot permit, long now) {
         if (this.maxRecent == 0 || permit.startedAt == null) {
             return this.maxRecent > 0 && permit.endedAt == null;
         }
         return untilReturn(permit, permit.startedAt, now) > 0;
     }
 
-    private long untilReturn(Permit permit, long startedAt, long now) {
+    private long untilReturn(Slot permit, long startedAt, long now) {
         long duration = Objects.requireNonNullElse(permit.endedAt, now) - startedAt;
         long lateness = Math.min(duration, this.window / 10 + Math.clamp(duration - permit.usual, 0, MAX_LATENESS));
         return lateness + this.window - (now - startedAt);
@@ -177,7 +177,7 @@ final class LimitShare {
     /** Return how long it is at least until a start no longer counts against the rate. */
     long untilNextReturn(long now) {
         long soonest = Long.MAX_VALUE;
-        for (Permit permit : this.permits) {
+        for (Slot permit : this.permits) {
             if (this.maxRecent > 0 && permit.startedAt != null) {
                 long left = untilReturn(permit, permit.startedAt, now);
                 soonest = (left > 0 || permit.endedAt != null) ? Math.min(soonest, left) : soonest;
@@ -192,8 +192,8 @@ final class LimitShare {
     }
 
     /** Record a permit of a proposal that has been written. */
-    Permit take() {
-        Permit permit = new Permit();
+    Slot take() {
+        Slot permit = new Slot();
         this.permits.add(permit);
         return permit;
     }
@@ -201,12 +201,12 @@ final class LimitShare {
     /**
      * Record that the method begins. An unused permit does not count against the rate.
      */
-    void start(Permit permit, long now) {
+    void start(Slot permit, long now) {
         permit.startedAt = now;
         permit.usual = this.usual;
     }
 
-    void end(Permit permit, long now) {
+    void end(Slot permit, long now) {
         if (permit.endedAt == null && permit.startedAt != null) {
             this.durations[this.ended] = now - permit.startedAt;
             this.ended = (this.ended + 1) % this.durations.length;

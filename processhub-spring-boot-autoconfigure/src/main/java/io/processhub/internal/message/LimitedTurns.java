@@ -95,8 +95,8 @@ final class LimitedTurns {
      * dispatcher.
      */
     void receive(LimitMessage.TurnOffer offer) {
-        boolean overloaded = this.members.leaving().getAsBoolean()
-                || this.members.connections().isShareExhausted(this.receivers.types().apply(offer.receiver()));
+        boolean overloaded = this.members.view().isLeaving()
+                || this.members.connections().isShareExhausted(this.receivers.locator().typeOf(offer.receiver()));
         synchronized (this) {
             LimitedTurn known = this.turns.get(offer.receiver());
             if (known != null) {
@@ -195,14 +195,14 @@ final class LimitedTurns {
         }
 
         private TurnState attempt(MessageDelivery delivery, Receivers receivers) {
-            String type = receivers.types().apply(this.receiver);
+            String type = receivers.locator().typeOf(this.receiver);
             Limit limit = delivery.limits().of(type);
             if (limit == null || !receivers.isLocal(this.receiver)
                     || delivery.pauses().holds(new Flow(type, this.lane))) {
                 return TurnState.LATER;
             }
-            if (receivers.undefined().test(this.receiver)
-                    || !EntityKeys.isEntity(this.receiver) && receivers.mailboxes().apply(this.receiver) == null) {
+            if (receivers.locator().hasUndefinedType(this.receiver)
+                    || !EntityKeys.isEntity(this.receiver) && receivers.host().activeMailbox(this.receiver) == null) {
                 // An ordinary turn records the cause, or waits for the child.
                 delivery.queue().addToBacklog(this.receiver);
                 return TurnState.EMPTY;

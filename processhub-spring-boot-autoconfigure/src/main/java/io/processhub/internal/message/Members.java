@@ -2,9 +2,6 @@ package io.processhub.internal.message;
 
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
@@ -17,18 +14,30 @@ import org.jspecify.annotations.Nullable;
 /**
  * The members that share the limits, as this one sees them.
  *
- * @param allKnown whether every node has introduced its member
- * @param responsible returns the member that delivers a child's messages
- * @param ready whether this member may activate entities
- * @param leaving whether this member begins no more background work
  * @param connections this member's connections, without which a permit is wasted
  */
-public record Members(MemberId self, Supplier<List<Member>> all, BooleanSupplier allKnown,
-        Function<ChildKey, @Nullable MemberId> responsible, Cluster cluster, BooleanSupplier ready,
-        BooleanSupplier leaving, ConnectionPressure connections) {
+public record Members(MemberId self, View view, Cluster cluster, ConnectionPressure connections) {
+
+    public interface View {
+
+        List<Member> members();
+
+        /** Return whether every node has introduced its member. */
+        boolean knowsAllNodes();
+
+        /** Return the member that delivers a child's messages. */
+        @Nullable MemberId responsibleFor(ChildKey receiver);
+
+        /** Return whether this member may activate entities. */
+        boolean isReady();
+
+        /** Return whether this member begins no more background work. */
+        boolean isLeaving();
+
+    }
 
     Set<String> present() {
-        return this.all.get().stream().map((member) -> member.id().value()).collect(Collectors.toSet());
+        return this.view.members().stream().map((member) -> member.id().value()).collect(Collectors.toSet());
     }
 
 }

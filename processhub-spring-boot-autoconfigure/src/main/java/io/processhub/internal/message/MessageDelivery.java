@@ -73,7 +73,7 @@ public final class MessageDelivery implements MessageOutbox {
 
     private final MessageStalls stalls;
 
-    private final BooleanSupplier leaving;
+    private final Members.View view;
 
     private final BacklogLimit backlogLimit;
 
@@ -109,12 +109,12 @@ public final class MessageDelivery implements MessageOutbox {
         this.settings = settings;
 
         this.receivers = receivers;
-        this.leaving = members.leaving();
+        this.view = members.view();
         this.queue = new ReceiverQueue(background, receivers, (receiver, task) -> takeTurn(receiver, task::renew));
         this.limits = new MessageLimits(settings.messages(), members, this::inboxes);
         Supplier<MessageStore> store = () -> requireDatabase().messages();
         InstantSource clock = settings.entities().clock();
-        this.inboxes = new Inboxes(store, clock, receivers.types(),
+        this.inboxes = new Inboxes(store, clock, receivers.locator()::typeOf,
                 new MessagePauses(store, clock, this.limits::current));
         this.attempts = new MessageAttempts(this, settings.messages(), json, this.inboxes);
         Permits permits = new Permits(members, members.cluster().texts());
@@ -325,21 +325,18 @@ public final class MessageDelivery implements MessageOutbox {
             return false;
         }
         try {
-            if (this.receivers.undefined().test(receiver)) {
+            if (this.receivers.locator().hasUndefinedType(receiver)) {
                 return this.attempts.awaitType(receiver);
             }
             if (this.receivers.isLocal(receiver)) {
                 // The next holder of a leaving member's receiver finds its messages.
-                Inboxes.Page page = this.leaving.getAsBoolean() ? null
-                        : this.inboxes.next(receiver, Inboxes.SMALL_PAGE);
+                Inboxes.Page page = this.view.isLeaving() ? null : this.inboxes.next(receiver, Inboxes.SMALL_PAGE);
                 if (page == null || page.messages().isEmpty()) {
                     return false;
                 }
                 ChildMailbox mailbox = this.receivers.open(receiver);
                 if (mailbox != null && limited) {
-                    page.messages()
-                        .forEach((message) -> this.limits.hint(new LimitMessage.Hint(typeOf(receiver),
-                                message.lane().value(), message.readyAt(), receiver)));
+                    page.messages().forEach(this::reportToDispatcher);
                     return false;
                 }
                 if (mailbox != null) {
@@ -361,6 +358,11 @@ public final class MessageDelivery implements MessageOutbox {
                 this.executing.remove(receiver);
             }
         }
+    }
+
+    private void reportToDispatcher(StoredMessage message) {
+        ChildKey receiver = message.receiver();
+        this.limits.hint(new LimitMessage.Hint(typeOf(receiver), message.lane().value(), message.readyAt(), receiver));
     }
 
     private boolean process(Inboxes.Page first, BiFunction<StoredMessage, Long, Attempted> attempt,

@@ -113,11 +113,11 @@ public final class MessageLimits {
 
     ClusterLimits current() {
         View known = this.view;
-        return this.members.all().get().equals(known.members()) ? known.limits() : derive();
+        return this.members.view().members().equals(known.members()) ? known.limits() : derive();
     }
 
     private synchronized ClusterLimits derive() {
-        List<Member> all = this.members.all().get();
+        List<Member> all = this.members.view().members();
         ClusterLimits limits = ClusterLimits.of(all, this.announced, this.own);
         if (!limits.equals(this.view.limits())) {
             closeDispatchers();

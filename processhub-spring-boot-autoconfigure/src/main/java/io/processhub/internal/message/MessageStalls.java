@@ -111,7 +111,7 @@ public final class MessageStalls {
     private boolean isExplained(String type, Waiting known) {
         ChildKey receiver = known.message().receiver();
         String group = known.message().lane().groupKey();
-        ChildMailbox mailbox = this.receivers.mailboxes().apply(receiver);
+        ChildMailbox mailbox = this.receivers.host().activeMailbox(receiver);
         Limit limit = this.limits.of(type);
         return mailbox != null && mailbox.isExecuting()
                 || this.inboxes.pauses()
@@ -124,7 +124,7 @@ public final class MessageStalls {
     }
 
     private @Nullable String causeOf(ChildKey receiver, @Nullable String pollProblem) {
-        if (!EntityKeys.isEntity(receiver) && this.receivers.mailboxes().apply(receiver) == null) {
+        if (!EntityKeys.isEntity(receiver) && this.receivers.host().activeMailbox(receiver) == null) {
             return "child " + receiver + " is not running";
         }
         return (pollProblem != null) ? pollProblem : this.failure.get();

@@ -122,7 +122,7 @@ final class Permits {
 
         private final Table table;
 
-        private final LimitShare.Permit taken;
+        private final LimitShare.Slot taken;
 
         private Permit(Table table) {
             this.table = table;
@@ -200,7 +200,7 @@ final class Permits {
                 return exchange();
             }
             catch (RuntimeException | Error ex) {
-                if (!Permits.this.closed && !Permits.this.members.leaving().getAsBoolean()) {
+                if (!Permits.this.closed && !Permits.this.members.view().isLeaving()) {
                     Permits.this.warnings.warn(this.limit,
                             "Failed to update the message limit '{}' in the cluster; its messages wait: {}", this.limit,
                             FailureText.withRoot(ex));
@@ -220,7 +220,7 @@ final class Permits {
             this.contention.giveWay();
             SharedTexts texts = Permits.this.texts;
             String stored = texts.get(this.key);
-            boolean allKnown = Permits.this.members.allKnown().getAsBoolean();
+            boolean allKnown = Permits.this.members.view().knowsAllNodes();
             Set<String> present = Permits.this.members.present();
             LimitShare.Proposal proposal;
             synchronized (Permits.this) {

@@ -45,7 +45,7 @@ final class ReceiverQueue {
 
     private static final Size MAX_BACKLOG_PER_TYPE = Size.of("ReceiverQueue.MAX_BACKLOG_PER_TYPE", 20_000);
 
-    private final Map<Lane, SequencedMap<ChildKey, BackgroundWork.Task>> waiting = new HashMap<>();
+    private final Map<Category, SequencedMap<ChildKey, BackgroundWork.Task>> waiting = new HashMap<>();
 
     /** Whether each receiver has been notified again during its turn. */
     private final Map<ChildKey, Boolean> running = new HashMap<>();
@@ -58,7 +58,7 @@ final class ReceiverQueue {
 
     private int turns;
 
-    private record Lane(WorkKind kind, String type) {
+    private record Category(WorkKind kind, String type) {
     }
 
     /**
@@ -73,13 +73,14 @@ final class ReceiverQueue {
 
     /** Add the receiver of a message that has just become due. */
     void addFresh(ChildKey receiver) {
-        Lane lane = new Lane(this.receivers.isLocal(receiver) ? FRESH : REMOTE, this.receivers.types().apply(receiver));
+        Category category = new Category(this.receivers.isLocal(receiver) ? FRESH : REMOTE,
+                this.receivers.locator().typeOf(receiver));
         synchronized (this) {
             if (this.running.replace(receiver, true) == null) {
-                Optional.ofNullable(tasks(lane).remove(receiver)).ifPresent(BackgroundWork.Task::release);
-                add(lane, receiver);
-                if (tasks(lane).size() > MAX_FRESH_PER_TYPE.get()) {
-                    tasks(lane).pollFirstEntry().getValue().release();
+                Optional.ofNullable(tasks(category).remove(receiver)).ifPresent(BackgroundWork.Task::release);
+                add(category, receiver);
+                if (tasks(category).size() > MAX_FRESH_PER_TYPE.get()) {
+                    tasks(category).pollFirstEntry().getValue().release();
                 }
             }
         }
@@ -90,9 +91,9 @@ final class ReceiverQueue {
      * many.
      */
     synchronized void addToBacklog(ChildKey receiver) {
-        Lane lane = new Lane(BACKLOG, this.receivers.types().apply(receiver));
-        if (!this.running.containsKey(receiver) && tasks(lane).size() < MAX_BACKLOG_PER_TYPE.get()) {
-            add(lane, receiver);
+        Category category = new Category(BACKLOG, this.receivers.locator().typeOf(receiver));
+        if (!this.running.containsKey(receiver) && tasks(category).size() < MAX_BACKLOG_PER_TYPE.get()) {
+            add(category, receiver);
         }
     }
 
@@ -103,19 +104,20 @@ final class ReceiverQueue {
         return count;
     }
 
-    private SequencedMap<ChildKey, BackgroundWork.Task> tasks(Lane lane) {
-        return this.waiting.computeIfAbsent(lane, (_) -> new LinkedHashMap<>());
+    private SequencedMap<ChildKey, BackgroundWork.Task> tasks(Category category) {
+        return this.waiting.computeIfAbsent(category, (_) -> new LinkedHashMap<>());
     }
 
-    private void add(Lane lane, ChildKey receiver) {
+    private void add(Category category, ChildKey receiver) {
         long queuedAt = Time.nanos();
-        tasks(lane).computeIfAbsent(receiver, (_) -> this.background.execute(lane.kind(), lane.type(),
-                (task) -> run(lane, receiver, task, queuedAt)));
+        tasks(category).computeIfAbsent(receiver, (_) -> this.background.execute(category.kind(), category.type(),
+                (task) -> run(category, receiver, task, queuedAt)));
     }
 
-    private void run(Lane lane, ChildKey receiver, BackgroundWork.Task task, long queuedAt) {
-        if (begin(lane.type(), receiver, task)) {
-            boolean outdated = lane.kind().equals(REMOTE) && Time.since(queuedAt).compareTo(MAX_NOTIFICATION_AGE) > 0;
+    private void run(Category category, ChildKey receiver, BackgroundWork.Task task, long queuedAt) {
+        if (begin(category.type(), receiver, task)) {
+            boolean outdated = category.kind().equals(REMOTE)
+                    && Time.since(queuedAt).compareTo(MAX_NOTIFICATION_AGE) > 0;
             boolean more = !outdated && this.turn.test(receiver, task);
             if (end(receiver)) {
                 addFresh(receiver);
@@ -128,7 +130,7 @@ final class ReceiverQueue {
 
     private synchronized boolean begin(String type, ChildKey receiver, BackgroundWork.Task task) {
         for (WorkKind kind : List.of(BACKLOG, FRESH, REMOTE)) {
-            BackgroundWork.Task other = tasks(new Lane(kind, type)).remove(receiver);
+            BackgroundWork.Task other = tasks(new Category(kind, type)).remove(receiver);
             if (other != null && other != task) {
                 other.release();
             }

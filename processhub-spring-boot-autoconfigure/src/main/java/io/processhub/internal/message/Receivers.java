@@ -2,8 +2,6 @@ package io.processhub.internal.message;
 
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Predicate;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
@@ -14,22 +12,34 @@ import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.type.ChildClient;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How a member reaches the receivers of messages.
- *
- * @param local whether this member runs a child, or would activate it
- * @param types returns the type of a child, or any fixed text if that is unknown
- * @param undefined whether no member has the type of a child
- * @param activator activates an entity
- */
-public record Receivers(Predicate<ChildKey> local, Function<ChildKey, String> types, Predicate<ChildKey> undefined,
-        Function<ChildKey, @Nullable ChildMailbox> mailboxes, Function<ChildKey, CompletionStage<?>> activator,
-        ChildClient.Caller calls) {
+/** How a member reaches the receivers of messages. */
+public record Receivers(Locator locator, Host host, ChildClient.Caller calls) {
 
     private static final ChildClient.Signature DELIVER = HubCommand.DELIVER.signature(void.class);
 
+    public interface Locator {
+
+        /** Return whether this member runs a child, or would activate it. */
+        boolean isResponsibleFor(ChildKey key);
+
+        /** Return the type of a child, or an empty text if it is unknown. */
+        String typeOf(ChildKey key);
+
+        /** Return whether no member has the type of an entity or of an existing child. */
+        boolean hasUndefinedType(ChildKey key);
+
+    }
+
+    public interface Host {
+
+        @Nullable ChildMailbox activeMailbox(ChildKey key);
+
+        CompletionStage<?> activateForCaller(ChildKey key, boolean called);
+
+    }
+
     boolean isLocal(ChildKey receiver) {
-        return this.mailboxes.apply(receiver) != null || this.local.test(receiver);
+        return this.host.activeMailbox(receiver) != null || this.locator.isResponsibleFor(receiver);
     }
 
     /**
@@ -37,10 +47,10 @@ public record Receivers(Predicate<ChildKey> local, Function<ChildKey, String> ty
      * Blocks.
      */
     @Nullable ChildMailbox open(ChildKey receiver) {
-        if (this.mailboxes.apply(receiver) == null && EntityKeys.isEntity(receiver)) {
-            this.activator.apply(receiver).handle((_, _) -> true).toCompletableFuture().join();
+        if (this.host.activeMailbox(receiver) == null && EntityKeys.isEntity(receiver)) {
+            this.host.activateForCaller(receiver, true).handle((_, _) -> true).toCompletableFuture().join();
         }
-        ChildMailbox mailbox = this.mailboxes.apply(receiver);
+        ChildMailbox mailbox = this.host.activeMailbox(receiver);
         return (mailbox != null && !mailbox.isClosed()) ? mailbox : null;
     }
 

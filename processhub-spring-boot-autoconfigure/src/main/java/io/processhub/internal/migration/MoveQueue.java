@@ -92,7 +92,7 @@ public final class MoveQueue {
     }
 
     /** The progress of a move. */
-    public enum Step {
+    public enum Stage {
 
         /**
          * The child is still running while the new owner creates the bean, if necessary.
@@ -118,7 +118,7 @@ public final class MoveQueue {
 
         private final @Nullable MemberId target;
 
-        private Step step = Step.PREPARING;
+        private Stage stage = Stage.PREPARING;
 
         private Instant since = Instant.MAX;
 
@@ -139,35 +139,35 @@ public final class MoveQueue {
             return this.target;
         }
 
-        public Step step() {
-            return this.step;
+        public Stage stage() {
+            return this.stage;
         }
 
         /** Record that the child has been asked to finish its running work. */
         public void finish(Instant now) {
-            this.step = Step.FINISHING;
+            this.stage = Stage.FINISHING;
             this.since = now;
             this.holdsWork = true;
         }
 
         /** Return whether the child was asked to finish at or before the given time. */
         public boolean isFinishingSince(Instant time) {
-            return this.step == Step.FINISHING && !this.since.isAfter(time);
+            return this.stage == Stage.FINISHING && !this.since.isAfter(time);
         }
 
         private boolean isPreliminary() {
-            return this.step == Step.PREPARING || this.step == Step.FINISHING;
+            return this.stage == Stage.PREPARING || this.stage == Stage.FINISHING;
         }
 
         /** Record that the child has been asked to stop. */
         public void leave(Instant now) {
-            this.step = Step.LEAVING;
+            this.stage = Stage.LEAVING;
             this.since = now;
         }
 
         /** Return whether the child was asked to stop at or before the given time. */
         public boolean isLeavingSince(Instant time) {
-            return this.step == Step.LEAVING && !this.since.isAfter(time);
+            return this.stage == Stage.LEAVING && !this.since.isAfter(time);
         }
 
         /**
@@ -175,7 +175,7 @@ public final class MoveQueue {
          * been, transferred.
          */
         public boolean isRetiring(ChildRecord row, MemberId self) {
-            return this.step == Step.RETIRING && !row.isRemoved()
+            return this.stage == Stage.RETIRING && !row.isRemoved()
                     && (row.claims().isEmpty() || row.claims()
                         .stream()
                         .map(Claim::member)
@@ -187,7 +187,7 @@ public final class MoveQueue {
          * {@code null} if there is none.
          */
         public @Nullable MemberId awaitedAt() {
-            return (this.step == Step.LEAVING && !this.arrived) ? this.target : null;
+            return (this.stage == Stage.LEAVING && !this.arrived) ? this.target : null;
         }
 
         /** Return whether the target has reported that the child is running. */
@@ -197,7 +197,7 @@ public final class MoveQueue {
 
         /** Keep the child running while its claim is transferred. */
         public void retire() {
-            this.step = Step.RETIRING;
+            this.stage = Stage.RETIRING;
         }
 
     }
@@ -345,7 +345,7 @@ public final class MoveQueue {
     /** Return whether the given member is expected to prepare the child. */
     public boolean isPreparing(ChildKey key, MemberId member) {
         Move move = this.moving.get(key);
-        return move != null && move.step() == Step.PREPARING && member.equals(move.target());
+        return move != null && move.stage() == Stage.PREPARING && member.equals(move.target());
     }
 
     public @Nullable Move find(ChildKey key) {

@@ -93,10 +93,6 @@
  * wait for the table. It records the holder's children and reserves them like any voter,
  * but grants nothing. The renewal also needs a voter that knows every grant, which
  * reports the children that another member holds.
- * <p>
- * <b>Members of snapshot c212cecf</b> use the same messages and the same database row.
- * They do not wait after an eviction, so all leases need every voter while one of them
- * votes.
  *
  * <h2>Design rules</h2>
  * <ul>

@@ -409,7 +409,7 @@ class FairQueueTest {
 
     @Test
     void whileMembersDifferTheStrictestValuesApply() {
-        List<Member> members = Stream.of("earlier", "leaving", "b", "c")
+        List<Member> members = Stream.of("leaving", "b", "c")
             .map((name) -> new Member(new MemberId(name), name, name)
                 .withStatus(name.equals("leaving") ? Member.Status.DRAINING : Member.Status.UP))
             .toList();

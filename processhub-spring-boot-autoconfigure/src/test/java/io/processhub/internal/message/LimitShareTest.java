@@ -135,7 +135,7 @@ class LimitShareTest {
                 }
             }
 
-            void execute(LimitShare.Permit permit) {
+            void execute(LimitShare.Slot permit) {
                 int duration = Cluster.this.millis.applyAsInt(this);
                 this.started++;
                 this.share.start(permit, clock());

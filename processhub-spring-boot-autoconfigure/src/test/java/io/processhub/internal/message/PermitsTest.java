@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Stream;
 
+import io.processhub.ChildKey;
 import io.processhub.Member;
 import io.processhub.MemberId;
 import io.processhub.internal.protocol.Allowance;
@@ -14,6 +15,7 @@ import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.time.Time;
 import io.processhub.support.TestApplications;
 import org.jspecify.annotations.NullUnmarked;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,8 +28,7 @@ class PermitsTest {
 
     private final CompletableFuture<ConcurrentMap<String, String>> tables = new CompletableFuture<>();
 
-    private final Permits permits = new Permits(
-            new Members(new MemberId("a#1"), List::of, () -> true, (_) -> null, null, () -> true, () -> false, null),
+    private final Permits permits = new Permits(new Members(new MemberId("a#1"), new FixedView(List.of()), null, null),
             SharedTexts.of(this.tables::join));
 
     @AfterEach
@@ -74,7 +75,31 @@ class PermitsTest {
         List<Member> all = Stream.of("near", "distant")
             .map((name) -> new Member(new MemberId(name), name, name))
             .toList();
-        return new Members(new MemberId(self), () -> all, () -> true, (_) -> null, null, () -> true, () -> false, null);
+        return new Members(new MemberId(self), new FixedView(all), null, null);
+    }
+
+    private record FixedView(List<Member> members) implements Members.View {
+
+        @Override
+        public boolean knowsAllNodes() {
+            return true;
+        }
+
+        @Override
+        public @Nullable MemberId responsibleFor(ChildKey receiver) {
+            return null;
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public boolean isLeaving() {
+            return false;
+        }
+
     }
 
 }

@@ -2,6 +2,7 @@ package io.processhub.internal.message;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -9,8 +10,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.time.Time;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,9 +30,7 @@ class ReceiverQueueTest {
     private final Semaphore completions = new Semaphore(0);
 
     private final ReceiverQueue queue = new ReceiverQueue(this.background,
-            new Receivers((key) -> !key.value().contains("remote"), (key) -> key.value().substring(0, 1), (_) -> false,
-                    (_) -> null, null, null),
-            (receiver, _) -> {
+            new Receivers(new InactiveChildren(), new InactiveChildren(), null), (receiver, _) -> {
                 this.turns.add(receiver.value());
                 this.completions.acquireUninterruptibly();
                 return false;
@@ -86,6 +87,35 @@ class ReceiverQueueTest {
         AtomicInteger dequeued = new AtomicInteger();
         await().until(() -> dequeued.addAndGet(this.queue.takeTurnCount()) == 100);
         assertThat(this.turns).hasSizeLessThan(50);
+    }
+
+    private static final class InactiveChildren implements Receivers.Locator, Receivers.Host {
+
+        @Override
+        public boolean isResponsibleFor(ChildKey key) {
+            return !key.value().contains("remote");
+        }
+
+        @Override
+        public String typeOf(ChildKey key) {
+            return key.value().substring(0, 1);
+        }
+
+        @Override
+        public boolean hasUndefinedType(ChildKey key) {
+            return false;
+        }
+
+        @Override
+        public @Nullable ChildMailbox activeMailbox(ChildKey key) {
+            return null;
+        }
+
+        @Override
+        public CompletableFuture<?> activateForCaller(ChildKey key, boolean called) {
+            return CompletableFuture.allOf();
+        }
+
     }
 
 }

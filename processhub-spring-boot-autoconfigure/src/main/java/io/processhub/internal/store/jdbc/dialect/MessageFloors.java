@@ -28,7 +28,7 @@ final class MessageFloors {
 
     /**
      * A floor is found again from the beginning after one to two times this long. That
-     * finds rows that were changed manually, or replaced by a member of c212cecf.
+     * finds rows that were changed manually.
      */
     private static final long LIFETIME = Duration.ofMinutes(1).toNanos();
 

@@ -45,14 +45,14 @@ final class ConnectionBudget {
 
     private final IntSupplier poolSize;
 
-    private final List<Permit> held = new ArrayList<>();
+    private final List<Allocation> held = new ArrayList<>();
 
-    private final List<Permit> waiting = new ArrayList<>();
+    private final List<Allocation> waiting = new ArrayList<>();
 
     private final Map<String, Long> deniedAt = new HashMap<>();
 
     /** The right to hold one connection. */
-    static final class Permit {
+    static final class Allocation {
 
         private final BackgroundScope work;
 
@@ -68,7 +68,7 @@ final class ConnectionBudget {
 
         private volatile BooleanSupplier returned = () -> false;
 
-        private Permit(BackgroundScope work) {
+        private Allocation(BackgroundScope work) {
             this.work = work;
             this.queuedSince = work.queuedSince(this.requestedAt);
         }
@@ -88,8 +88,8 @@ final class ConnectionBudget {
      * Wait for a permit, and return {@code null} if there is none by the given
      * {@link Time#nanos()}.
      */
-    @Nullable Permit acquire(BackgroundScope work, long end) throws InterruptedException {
-        Permit permit = new Permit(work);
+    @Nullable Allocation acquire(BackgroundScope work, long end) throws InterruptedException {
+        Allocation permit = new Allocation(work);
         work.setWaiting(true);
         try {
             int queued = enqueue(permit);
@@ -112,7 +112,7 @@ final class ConnectionBudget {
         }
     }
 
-    private synchronized int enqueue(Permit permit) {
+    private synchronized int enqueue(Allocation permit) {
         int place = this.waiting.size();
         while (place > 0 && permit.queuedSince - this.waiting.get(place - 1).queuedSince < 0) {
             place--;
@@ -121,12 +121,12 @@ final class ConnectionBudget {
         return update();
     }
 
-    private synchronized boolean withdraw(Permit permit) {
+    private synchronized boolean withdraw(Allocation permit) {
         this.deniedAt.put(permit.work.type(), Time.nanos());
         return this.waiting.remove(permit);
     }
 
-    synchronized void release(Permit permit) {
+    synchronized void release(Allocation permit) {
         this.waiting.remove(permit);
         this.held.remove(permit);
         update();
@@ -143,8 +143,8 @@ final class ConnectionBudget {
      */
     synchronized int update() {
         this.held.removeIf((permit) -> permit.work.isClosed() || permit.returned.getAsBoolean());
-        for (Iterator<Permit> queue = this.waiting.iterator(); queue.hasNext();) {
-            Permit permit = queue.next();
+        for (Iterator<Allocation> queue = this.waiting.iterator(); queue.hasNext();) {
+            Allocation permit = queue.next();
             permit.nested = this.held.stream().anyMatch((other) -> other.work == permit.work);
             if (permit.nested ? mayNest(permit.work) : hasRoom(permit.work.type())) {
                 queue.remove();
@@ -160,7 +160,7 @@ final class ConnectionBudget {
     }
 
     private boolean mayNest(BackgroundScope work) {
-        List<Permit> others = this.held.stream().filter((other) -> other.nested && other.work != work).toList();
+        List<Allocation> others = this.held.stream().filter((other) -> other.nested && other.work != work).toList();
         return others.isEmpty() || fits(others.stream().noneMatch((other) -> other.work.type().equals(work.type())));
     }
 
@@ -172,7 +172,7 @@ final class ConnectionBudget {
     /**
      * Return whether a permit may take one of the given number of reserve connections.
      */
-    synchronized boolean claimReserve(Permit permit, int connections) {
+    synchronized boolean claimReserve(Allocation permit, int connections) {
         update();
         permit.fromReserve |= this.held.stream().filter((other) -> other.fromReserve).count() < connections;
         return permit.fromReserve;

@@ -125,7 +125,7 @@ final class HikariReserve implements AutoCloseable {
     private IConcurrentBagEntry borrowWithinBudget(BackgroundScope work, long end)
             throws SQLException, InterruptedException {
         boolean deferrable = work.isDeferrable();
-        ConnectionBudget.Permit permit = this.budget.acquire(work,
+        ConnectionBudget.Allocation permit = this.budget.acquire(work,
                 deferrable ? Time.nanos() + TimeUnit.MILLISECONDS.toNanos(ATTEMPT_MILLIS) : end);
         if (permit == null && deferrable) {
             throw deferral(work);

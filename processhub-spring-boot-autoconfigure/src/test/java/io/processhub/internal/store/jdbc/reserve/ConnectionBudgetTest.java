@@ -107,12 +107,12 @@ class ConnectionBudgetTest {
     void deferredTaskIsAheadOfThoseThatHaveWaitedLess() throws Exception {
         ConnectionBudget budget = new ConnectionBudget(() -> 1);
         long deferredAt = Time.nanos();
-        ConnectionBudget.Permit held = new Task("a").acquire(budget).get(1, TimeUnit.MINUTES);
-        Future<ConnectionBudget.Permit> later = new Task("a").acquire(budget);
+        ConnectionBudget.Allocation held = new Task("a").acquire(budget).get(1, TimeUnit.MINUTES);
+        Future<ConnectionBudget.Allocation> later = new Task("a").acquire(budget);
         await().until(() -> budget.update() == 1);
         Task deferred = new Task("a", true);
         deferred.thread.execute(() -> Objects.requireNonNull(BackgroundScope.current()).setDeferredAt(deferredAt));
-        Future<ConnectionBudget.Permit> repeated = deferred.acquire(budget);
+        Future<ConnectionBudget.Allocation> repeated = deferred.acquire(budget);
         await().until(() -> budget.update() == 2);
 
         budget.release(held);
@@ -149,7 +149,7 @@ class ConnectionBudgetTest {
             });
         }
 
-        Future<ConnectionBudget.Permit> acquire(ConnectionBudget budget) {
+        Future<ConnectionBudget.Allocation> acquire(ConnectionBudget budget) {
             return this.thread.submit(() -> budget.acquire(BackgroundScope.current(), Time.after(Duration.ofHours(1))));
         }
 
