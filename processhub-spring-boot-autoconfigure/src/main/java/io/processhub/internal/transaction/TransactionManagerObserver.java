@@ -201,7 +201,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
                 if (failure != null) {
                     throw new CannotCreateTransactionException("No child has obtained a database connection for "
                             + TransactionManagerObserver.this.maxStall.get().toSeconds()
-                            + " s (processhub.durability.time-limit). The database is down, or all pooled connections are held by long transactions or by callers that wait."
+                            + " s (processhub.durability.time-limit). The database is down, long transactions occupy the pool, or callers hold all pooled connections while they wait."
                             + " If the database is up, shorten those transactions, call children outside transactions, use hub.send, or raise processhub.durability.connections.",
                             failure);
                 }
