@@ -49,8 +49,10 @@ record ChildLookups(String hubId, MemberContext member, Hub.Registry known) impl
     public Optional<ChildRecord> find(ChildKey key) {
         Hub.Registry registry = loaded();
         if (this.member.gate().isListening()) {
+            HubView view = this.member.view();
             // A drained member's view no longer receives updates.
-            return (this.member.view().hasEnded() && !EntityKeys.isEntity(key)) ? read(key) : registry.find(key);
+            boolean uncertain = view.hasEnded() || view.isPartlyLoaded() && view.records().get(key) == null;
+            return (uncertain && !EntityKeys.isEntity(key)) ? read(key) : registry.find(key);
         }
         if (this.member.view().records().get(key) != null && !this.member.locator().isInRange(key)) {
             return registry.find(key);

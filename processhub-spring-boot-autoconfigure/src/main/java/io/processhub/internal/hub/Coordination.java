@@ -45,6 +45,11 @@ record Coordination(HubCoordinator coordinator, HubLoop loop, Ownership ownershi
     }
 
     @Override
+    public boolean isPartlyLoaded() {
+        return isLoaded() && !this.coordinator.registry().synchronizer().hasScannedAll();
+    }
+
+    @Override
     public EffectiveSettings settings() {
         return this.coordinator.effectiveSettings();
     }

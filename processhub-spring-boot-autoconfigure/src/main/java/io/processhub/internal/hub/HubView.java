@@ -26,6 +26,11 @@ interface HubView {
         return hasRegistry();
     }
 
+    /** Return whether the load has skipped records that the store could not read. */
+    default boolean isPartlyLoaded() {
+        return false;
+    }
+
     EffectiveSettings settings();
 
     /** Return the workers. */

@@ -57,6 +57,8 @@ public final class Synchronizer {
 
     private volatile boolean scanned;
 
+    private volatile boolean scannedAll;
+
     Synchronizer(LocalMember member, RegistryUpdates updates, MapCalls calls, TombstoneRetention retention,
             SynchronizationCalls strategy, QuorumProtocol quorum, Duration retryDelay) {
         this.member = member;
@@ -183,6 +185,9 @@ public final class Synchronizer {
                 this.member.outbox().publish(row);
             }
         }
+        if (scan.complete()) {
+            this.scannedAll = true;
+        }
         this.scanned = true;
         if (this.quorum.status().isMissing()) {
             return;
@@ -206,6 +211,14 @@ public final class Synchronizer {
      */
     public boolean hasScanned() {
         return this.scanned;
+    }
+
+    /**
+     * Return whether one of those scans has read every bucket. Startup does not wait for
+     * that, because a bucket can stay unreadable. May be called from any thread.
+     */
+    public boolean hasScannedAll() {
+        return this.scannedAll;
     }
 
     /**
