@@ -2,6 +2,7 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import io.processhub.PartitionToleranceStrategy;
 import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.VotingMessage;
+import io.processhub.partition.DatabaseArbiter;
 import io.processhub.partition.DynamicQuorum;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.partition.StaticQuorum;
@@ -199,6 +201,24 @@ class VotingScenariosTest {
      * partitioned. The voters reassign its children after their own, shorter lease
      * duration.
      */
+    @Test
+    void memberWithALongerLeaseRequestsTheShortestOneUnderAnArbiter() {
+        ScenarioCluster cluster = new ScenarioCluster(Seeds.one(), new DatabaseArbiter(Duration.ofMinutes(1)));
+        cluster.simulation().setup().useLease(new LeaseSettings(Duration.ofSeconds(5), false));
+        SimNode longer = cluster.join();
+        Map<SimNode, Duration> requested = new HashMap<>();
+        cluster.simulation().network().delayRule((from, _, message) -> {
+            if (message instanceof VotingMessage.LeaseRequest request) {
+                requested.put(from, request.extension());
+            }
+            return Duration.ZERO;
+        });
+
+        cluster.advance(5000);
+
+        assertThat(requested.get(longer)).isPositive().isEqualTo(requested.get(cluster.a()));
+    }
+
     @Test
     void memberWithALongerLeaseStopsWithinTheVotersLeaseDuration() {
         Seeds.run(SEEDS, (seed) -> {

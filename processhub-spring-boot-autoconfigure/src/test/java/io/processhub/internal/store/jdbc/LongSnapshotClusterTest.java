@@ -31,6 +31,7 @@ import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.time.Time;
 import io.processhub.runtime.EntityStore;
 import io.processhub.support.Counters;
 import io.processhub.support.LongRun;
@@ -188,6 +189,36 @@ class LongSnapshotClusterTest {
                 assertThat(pages.getAsLong() - before).isLessThan(10);
             });
             assertThat(jdbc.queryForList("select 1 from PROCESSHUB_KEY")).isEmpty();
+        }
+    }
+
+    /** Overlapping reports look like one snapshot that never ends. */
+    @Test
+    void namesArePurgedEvenIfASnapshotIsAlwaysHeld() throws SQLException {
+        try (TestDatabase server = TestDatabase.postgres();
+                Connection report = DriverManager.getConnection(server.url())) {
+            DurableTables tables = new DurableTables(DurableTables.PREFIX);
+            tables.createForTransactions(server.database());
+            JdbcTransactionalStore store = new JdbcTransactionalStore(server.database(), tables, "hub",
+                    new JdbcTransactionalStore.Settings(TestApplications.LONG, TestApplications.LONG,
+                            Duration.ofDays(1), InstantSource.system()));
+            new JdbcTemplate(new SingleConnectionDataSource(report, true))
+                .execute("begin isolation level repeatable read; select 1");
+            server.jdbc().update("""
+                    insert into PROCESSHUB_MESSAGE (slot, id, hub_id, sender, receiver, method, args, context,
+                        status, attempts, sent_at, queue, ready_at, due_at, retry_at, poll_at)
+                    values ('name', 'm', 'hub', 's', 'r', '', '', '', 'STARTED', 0, 0, ?, 0, 0, 0, 0)""",
+                    TextDigest.hex("hub", "STARTED"));
+            store.messages().checkSnapshots();
+            Time.advance(Duration.ofMinutes(5));
+            await().until(() -> {
+                store.messages().checkSnapshots();
+                return store.messages().longSnapshot() != null;
+            });
+
+            assertThat(store.purgeExpired()).isFalse();
+
+            assertThat(server.jdbc().queryForList("select slot from PROCESSHUB_MESSAGE")).isEmpty();
         }
     }
 

@@ -16,15 +16,18 @@ import javax.sql.DataSource;
 
 import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
+import io.processhub.internal.store.jdbc.session.SharedPool;
 import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.runtime.NotStoredException;
 import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -73,6 +76,25 @@ class SqlExecutorTest {
         new SqlExecutor(database, Duration.ofSeconds(30))
             .inTransaction((session) -> session.update(new Sql("create table t (id int)")));
         assertThat(invoked).contains("commit").doesNotContain("getTransactionIsolation");
+    }
+
+    /** Each write that reaches a read-only server costs the pool a connection. */
+    @Test
+    void readOnlyDatabaseDoesNotEmptyASharedPool() {
+        SqlExecutor executor = new SqlExecutor(new SharedPool(new DriverManagerDataSource(H2Databases.url()), "pool"),
+                TestApplications.LONG);
+        // The pause is short, so a busy machine may need several attempts.
+        await().untilAsserted(() -> {
+            assertThatExceptionOfType(NotStoredException.class).isThrownBy(() -> executor.execute((_) -> {
+                throw new SQLException("read-only", "25006");
+            }));
+            boolean read = executor.execute((session) -> session.exists(new Sql("select 1")));
+            assertThat(read).isTrue();
+            Sql write = new Sql("create table if not exists t (id int)");
+            assertThatExceptionOfType(NotStoredException.class)
+                .isThrownBy(() -> executor.execute((session) -> session.update(write)))
+                .withMessageContaining("read-only");
+        });
     }
 
     @Test
