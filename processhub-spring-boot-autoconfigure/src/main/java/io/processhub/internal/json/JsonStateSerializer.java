@@ -27,6 +27,8 @@ public final class JsonStateSerializer implements StateSerializer {
 
     private static final int MAX_PATH_LENGTH = 20;
 
+    private static final int MAX_PATHS = 10;
+
     private final ValueJson json;
 
     /** Create a serializer without any of the application's Jackson modules. */
@@ -117,10 +119,18 @@ public final class JsonStateSerializer implements StateSerializer {
         Reading after = read(bytes, type, true);
         byte[] known = serialize(after.state(), type);
         // A name that is unknown to one class may be an alias in another.
-        Assert.state(JsonTrees.agree(tree(next), tree(known)), "they would change a field that this release has");
-        after.unknown()
-            .forEach((owner, names) -> Assert.state(before.unknown().getOrDefault(owner, Set.of()).containsAll(names),
-                    "they would move to another class"));
+        Assert.state(JsonTrees.agree(tree(next), tree(known)),
+                () -> "they would change a field that this release has, at state"
+                        + JsonTrees.findDisagreement(tree(next), tree(known)));
+        after.unknown().forEach((owner, names) -> {
+            for (String name : names) {
+                Assert.state(before.unknown().getOrDefault(owner, Set.of()).contains(name),
+                        () -> "they would move to another class, at "
+                                + JsonTrees.pathsOf(name, tree(bytes), "state")
+                                    .limit(MAX_PATHS)
+                                    .collect(Collectors.joining(" or ")));
+            }
+        });
         try {
             if (!after.unknown().isEmpty()) {
                 findUnknown(tree(bytes), after, type, new StateTrees());

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.util.StdConverter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -231,6 +234,15 @@ class UnknownFieldsTest {
     }
 
     @Test
+    void fieldThatTheNextReadWouldReinterpretIsRejectedWithItsPath() {
+        String stored = "{'plain':{'v':1,'x':2},'aliased':null,'converted':null}";
+        assertThatThrownBy(() -> write(stored, new Conversions(null, new Item(1), null)))
+            .hasMessageContaining("a field that this release has, at state.aliased.v");
+        assertThatThrownBy(() -> write(stored, new Conversions(null, null, new Item(1))))
+            .hasMessageContaining("another class, at state.converted");
+    }
+
+    @Test
     void readingUnknownNullsSerializesNothing() {
         Counted state = (Counted) codec().readKeeping(KEY, "{\"n\":1,\"x\":null}".getBytes(UTF_8), Counted.class,
                 () -> {
@@ -266,6 +278,40 @@ class UnknownFieldsTest {
     @JsonIgnoreProperties("gone")
     record Value(int n, @Nullable Item one, @Nullable List<Item> list, @Nullable Map<String, Item> map,
             @Nullable Shape shape) {
+    }
+
+    /** Writes one class, but reads two of its fields through other classes. */
+    record Conversions(@Nullable Item plain, @JsonDeserialize(converter = FromAliased.class) @Nullable Item aliased,
+            @JsonDeserialize(converter = FromOther.class) @Nullable Item converted) {
+    }
+
+    static class Aliased {
+
+        @JsonProperty
+        @JsonAlias("x")
+        int v;
+
+    }
+
+    record Other(int v) {
+    }
+
+    static class FromAliased extends StdConverter<Aliased, Item> {
+
+        @Override
+        public Item convert(Aliased value) {
+            return new Item(value.v);
+        }
+
+    }
+
+    static class FromOther extends StdConverter<Other, Item> {
+
+        @Override
+        public Item convert(Other value) {
+            return new Item(value.v());
+        }
+
     }
 
     record Item(int v) {
