@@ -28,7 +28,9 @@ import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.AlarmIndex;
+import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.DueAlarm;
+import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateQueries;
 import io.processhub.internal.time.Time;
@@ -105,7 +107,11 @@ public final class Entities {
     /** Create the deletion of the entities whose retention has passed. */
     public DueWork.Source createRetentionSweep(String type, Duration retention, ChildClient.Caller calls,
             SharedTexts texts) {
-        return new RetentionSweep(type, retention, this.maintenance, calls, this.responsible, this.background, texts);
+        // The position of a pass must last as long as the entities do.
+        SharedTexts positions = (this.maintenance.settings().store().mapOf(type) instanceof DurableStateStore durable
+                && durable.rows().entities() instanceof ConditionalEntityStore table) ? new StoredTexts(table) : texts;
+        return new RetentionSweep(type, retention, this.maintenance, calls, this.responsible, this.background,
+                positions);
     }
 
     /** Return the condition of the passivated entities' alarms that this member polls. */

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small texts that all members read and replace. They are kept in memory, and a crash or
- * a partition can lose a change. Methods block, and may throw.
+ * Small texts that all members read and replace. If they are kept in memory, a crash or a
+ * partition can lose a change. Methods block, and may throw.
  */
 public interface SharedTexts {
 

@@ -7,13 +7,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
+import javax.sql.DataSource;
+
 import io.processhub.ChildKey;
+import io.processhub.durability.DurableTables;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.jdbc.JdbcEntityStore;
 import io.processhub.internal.time.Time;
+import io.processhub.support.H2Databases;
 import io.processhub.support.ReadOnlyStateStore;
+import io.processhub.support.TestApplications;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +47,23 @@ class RetentionSweepTest {
             start(Duration.ZERO, SharedTexts.local()).poll();
             return this.examined.containsAll(this.stored);
         });
+    }
+
+    @Test
+    void storedPositionLetsALoneMemberFinishDespiteFrequentRestarts() {
+        DataSource database = H2Databases.inMemory();
+        DurableTables tables = new DurableTables(DurableTables.PREFIX);
+        tables.createForEntities(database);
+        JdbcEntityStore table = new JdbcEntityStore(database, tables, "hub", TestApplications.LONG);
+
+        for (int restart = 0; restart < 4; restart++) {
+            RetentionSweep sweep = start(Duration.ofMillis(100), new StoredTexts(table));
+            sweep.poll();
+            sweep.poll();
+        }
+
+        assertThat(this.examined).hasSameSizeAs(this.stored);
+        assertThat(table.scanEmpty("", 1)).as("rows after the pass").isEmpty();
     }
 
     @Test
