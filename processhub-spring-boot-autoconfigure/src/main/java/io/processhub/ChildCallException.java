@@ -38,7 +38,8 @@ public class ChildCallException extends ProcessHubException {
 
         /**
          * An argument or the reply cannot be converted to or from JSON, or exceeds {@code
-         * processhub.max-message-size}.
+         * processhub.max-message-size}. This is also the reason if the database's
+         * encoding cannot represent an entity's ID or a message.
          */
         NOT_SERIALIZABLE,
 

@@ -17,6 +17,11 @@ public interface CallRoutes {
 
     MemberId self();
 
+    /** Return why the database cannot store an entity's ID, if that is known. */
+    default @Nullable String findEncodingProblem(ChildKey key) {
+        return null;
+    }
+
     List<Member> members();
 
     boolean hasQuorum();

@@ -290,6 +290,12 @@ public final class HubCalls implements ChildClient.Caller {
     public CompletableFuture<@Nullable Object> call(ChildKey key, ChildClient.Signature method, @Nullable Object[] args,
             Duration timeout, @Nullable String idempotencyKey) {
         this.gate.run();
+        String problem = (method != MERGE) ? this.routes.findEncodingProblem(key) : null;
+        if (problem != null) {
+            return CompletableFuture
+                .failedFuture(new ChildCallException(key, Reason.NOT_SERIALIZABLE,
+                        "child '" + key + "': the ID is invalid, because " + problem, null, true, false));
+        }
         return call(key, method, args, timeout, this.routes.isLocal(key), null, idempotencyKey, this.lanes::add);
     }
 

@@ -13,7 +13,9 @@ import io.processhub.MemberId;
 import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.call.CallRoutes;
 import io.processhub.internal.call.HubCalls;
+import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.WatchNotifications;
+import io.processhub.internal.store.HubStores;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +96,18 @@ final class Calling implements CallRoutes {
         }
         return this.member.view().isRejoining() || this.setup.isArbitrated() && this.member.gate().isOpen()
                 && (!hasQuorum() || this.member.lease().hasBeenExpiredFor(this.maxUnnoticed));
+    }
+
+    @Override
+    public @Nullable String findEncodingProblem(ChildKey key) {
+        if (!EntityKeys.isEntity(key)) {
+            return null;
+        }
+        HubStores stores = this.setup.states().store();
+        String type = EntityKeys.type(key);
+        // A type that only other members define may be kept in memory.
+        return (this.setup.types().definition(type) != null && stores.isDurable(type))
+                ? stores.findEncodingProblem(key.value()) : null;
     }
 
     HubCalls calls() {

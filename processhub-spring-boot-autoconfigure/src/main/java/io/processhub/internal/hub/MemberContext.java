@@ -31,7 +31,7 @@ record MemberContext(Member self, HubView view, RequestGate gate, Requests reque
         RequestGate gate = new RequestGate(setup.hubId(), self.id(), view, setup.cluster().isCallOnly());
         return new MemberContext(
                 self, view, gate, new Requests(setup.hubId(), gate, setup.types(),
-                        setup.states().store().durable() != null, view.records(), executor, view::post),
+                        setup.states().store(), view.records(), executor, view::post),
                 new ChildLocator(self.id(), view, setup.map(), gate),
                 new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration(),
                         settings.lease().removalTimeout()),

@@ -20,6 +20,7 @@ import io.processhub.ChildSpec;
 import io.processhub.ChildStartException;
 import io.processhub.Claim;
 import io.processhub.HubNotRunningException;
+import io.processhub.Json;
 import io.processhub.MemberId;
 import io.processhub.NoQuorumException;
 import io.processhub.ProcessHubException;
@@ -34,6 +35,7 @@ import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.ReservedMetadata;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.internal.runtime.Requester;
+import io.processhub.internal.store.HubStores;
 import io.processhub.internal.type.ChildTypes;
 import org.slf4j.Logger;
 
@@ -59,7 +61,7 @@ final class Requests {
 
     private final ChildTypes types;
 
-    private final boolean durable;
+    private final HubStores stores;
 
     private final RegistryView view;
 
@@ -75,15 +77,14 @@ final class Requests {
 
     /**
      * Create an instance without pending requests.
-     * @param durable whether the hub has a durable store
      * @param executor completes the futures, and so runs the callers' callbacks
      */
-    Requests(String hubId, RequestGate gate, ChildTypes types, boolean durable, RegistryView view, Executor executor,
+    Requests(String hubId, RequestGate gate, ChildTypes types, HubStores stores, RegistryView view, Executor executor,
             Consumer<CoordinatorInput> loop) {
         this.hubId = hubId;
         this.gate = gate;
         this.types = types;
-        this.durable = durable;
+        this.stores = stores;
         this.view = view;
         this.loop = loop;
         this.starts = new PendingFutures<>(executor);
@@ -185,7 +186,7 @@ final class Requests {
     }
 
     private boolean isDurable(List<ChildSpec> specs) {
-        return this.durable && specs.stream().anyMatch((spec) -> this.types.isDurable(spec.type()));
+        return this.stores.durable() != null && specs.stream().anyMatch((spec) -> this.types.isDurable(spec.type()));
     }
 
     private StartResult logged(StartResult result) {
@@ -199,8 +200,17 @@ final class Requests {
         List<ChildSpec> encoded = new ArrayList<>(specs.size());
         for (ChildSpec spec : specs) {
             try {
-                encoded.add(DurableRecords.marked(ReservedMetadata.removeFrom(spec).args(this.types.encode(spec)),
-                        this.types.isDurable(spec.type())));
+                ChildSpec stored = ReservedMetadata.removeFrom(spec).args(this.types.encode(spec));
+                boolean durable = this.types.isDurable(spec.type());
+                String args = (stored.args() instanceof Json json) ? json.text() : "";
+                String problem = durable ? this.stores.findEncodingProblem(spec.key().value() + args) : null;
+                if (problem != null) {
+                    errors.add(new ChildError.InvalidArgs(spec.key(),
+                            "the ID or an argument is invalid, because " + problem));
+                }
+                else {
+                    encoded.add(DurableRecords.marked(stored, durable));
+                }
             }
             catch (ChildTypes.UnknownTypeException ex) {
                 errors.add(new ChildError.UnknownType(spec.key(), spec.type(), this.types.names()));

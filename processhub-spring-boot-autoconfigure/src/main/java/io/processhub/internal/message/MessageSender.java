@@ -1,6 +1,8 @@
 package io.processhub.internal.message;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
 
@@ -47,6 +49,7 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
             .encode(message, sender, this.settings.entities().clock().instant(), this::context);
+        requireEncodable(stored);
         requireRoom(stored);
         add(new MessageChange.Send(this.delivery.assignLane(stored, message.group(), message.priority())));
         return stored.id();
@@ -72,6 +75,18 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
         }
         observed.ending().end(null);
         return observed.context();
+    }
+
+    private void requireEncodable(StoredMessage message) {
+        for (String text : List.of(message.sender(), message.call().receiver(), message.call().method(),
+                message.call().args(), Objects.toString(message.compensation(), ""))) {
+            String problem = this.settings.store().findEncodingProblem(text);
+            if (problem != null) {
+                throw new ChildCallException(message.receiver(), ChildCallException.Reason.NOT_SERIALIZABLE,
+                        "child '" + message.receiver() + "': the message was not sent, because " + problem, null, true,
+                        false);
+            }
+        }
     }
 
     private void requireRoom(StoredMessage message) {

@@ -168,7 +168,7 @@ public final class DurableStateStore implements StateStore, StateQueries {
     @Override
     public @Nullable StoredState peek(ChildKey key) {
         if (ChildTraits.of(key).stateOutlivesRecord()) {
-            return rows().peek(key);
+            return isEncodable(key) ? rows().peek(key) : null;
         }
         StoredState entry = this.memory.peek(key);
         if (entry == null || entry.bytes() == null || !StateRow.isPointer(entry.bytes())) {
@@ -198,7 +198,7 @@ public final class DurableStateStore implements StateStore, StateQueries {
         }
         Predicate<ChildKey> inRow = (key) -> ChildTraits.of(key).stateOutlivesRecord();
         Map<ChildKey, StoredState> found = StateQueries.super.peekAll(keys.stream().filter(inRow.negate()).toList());
-        store.read(keys.stream().filter(inRow).toList())
+        store.read(keys.stream().filter(inRow).filter(this::isEncodable).toList())
             .forEach((key, entry) -> found.compute(key, (_, _) -> StateRows.stateOf(entry)));
         return found;
     }
@@ -224,6 +224,15 @@ public final class DurableStateStore implements StateStore, StateQueries {
 
     public StateRows rows() {
         return Objects.requireNonNull(this.rows, "This hub has no store for durable entities");
+    }
+
+    private boolean isEncodable(ChildKey key) {
+        return findEncodingProblem(key.value()) == null;
+    }
+
+    @Nullable String findEncodingProblem(String text) {
+        EntityCatalog catalog = catalog();
+        return (catalog != null) ? catalog.findEncodingProblem(text) : null;
     }
 
 }

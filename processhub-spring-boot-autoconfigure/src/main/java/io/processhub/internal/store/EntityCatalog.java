@@ -33,6 +33,11 @@ public interface EntityCatalog {
     default void recordError(ChildKey key, String error) {
     }
 
+    /** Return why this store's encoding cannot represent a text, if that is known. */
+    default @Nullable String findEncodingProblem(String text) {
+        return null;
+    }
+
     /** The first keys that begin with a prefix and follow another key. */
     record Range(String prefix, String after, int limit) {
     }

@@ -81,4 +81,13 @@ public record HubStores(StateStore memory, @Nullable DurableStateStore durable, 
         return (this.durable != null) ? this.durable.monitor().status() : WriteMonitor.Status.NONE;
     }
 
+    /**
+     * Return why the database cannot store a text, if that is known. Such a text must not
+     * enter a batch, because the whole batch would fail. May block, unless the database
+     * stores all of Unicode.
+     */
+    public @Nullable String findEncodingProblem(String text) {
+        return (this.durable != null) ? this.durable.findEncodingProblem(text) : null;
+    }
+
 }

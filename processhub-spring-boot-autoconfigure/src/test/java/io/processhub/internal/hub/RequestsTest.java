@@ -25,9 +25,11 @@ import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.registry.RegistryView;
+import io.processhub.internal.store.HubStores;
 import io.processhub.migration.ColdSwap;
 import io.processhub.partition.Divergence;
 import io.processhub.redundancy.Singularity;
+import io.processhub.support.MemoryStateStore;
 import io.processhub.support.TestChildTypes;
 import io.processhub.synchronization.PubSub;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,7 +63,7 @@ class RequestsTest {
                     new VoterFile("hub", SELF, false)),
             false);
 
-    private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(), false, this.view,
+    private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(), new HubStores(new MemoryStateStore()), this.view,
             Runnable::run, this.signals::add);
 
     @BeforeEach

@@ -44,7 +44,15 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
     }
 
     @Override
+    public @Nullable String findEncodingProblem(String text) {
+        return this.executor.findEncodingProblem(text);
+    }
+
+    @Override
     public @Nullable Listed find(ChildKey key) {
+        if (findEncodingProblem(key.value()) != null) {
+            return null;
+        }
         return this.executor
             .execute((session) -> session.query(select("content").andKeyIn(List.of(key)), JdbcEntityCatalog::read))
             .stream()
@@ -55,6 +63,10 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
 
     @Override
     public List<Listed> list(Range range) {
+        String problem = findEncodingProblem(range.prefix() + range.after());
+        if (problem != null) {
+            throw new IllegalArgumentException("The prefix or the cursor is invalid, because " + problem);
+        }
         return page(range, "content");
     }
 

@@ -37,6 +37,9 @@ public enum SqlFailure {
     /** The statement has waited too long for a lock. */
     LOCK_TIMEOUT,
 
+    /** The database's encoding lacks a character of a text. */
+    UNENCODABLE,
+
     /** The user lacks a privilege. */
     FORBIDDEN,
 
@@ -79,6 +82,7 @@ public enum SqlFailure {
                     || failure instanceof SQLRecoverableException
                     || failure instanceof SQLNonTransientConnectionException || failure instanceof SQLTimeoutException;
             case DUPLICATE_KEY -> state.equals("23505");
+            case UNENCODABLE -> state.equals("22P05");
             case TIMEOUT -> failure instanceof SQLTimeoutException;
             case STARTING -> state.startsWith("08");
             default -> false;

@@ -5,7 +5,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -24,6 +26,7 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
+import io.processhub.internal.store.jdbc.dialect.Sql;
 import io.processhub.internal.store.jdbc.dialect.SqlFailure;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import io.processhub.internal.time.Backoff;
@@ -81,6 +84,12 @@ public final class SqlExecutor {
     private final Duration workLimit;
 
     private volatile @Nullable Dialect dialect;
+
+    /** Whether the first connection has shown that the encoding lacks some characters. */
+    private volatile boolean limitedEncoding;
+
+    /** The code points that such an encoding is known to have. */
+    private final Set<Integer> encodable = ConcurrentHashMap.newKeySet();
 
     /** How long the last commit took, in nanoseconds. */
     private volatile long commitTime;
@@ -203,6 +212,39 @@ public final class SqlExecutor {
         });
     }
 
+    /**
+     * Return why the database's encoding cannot represent a text, or {@code null} if it
+     * can or that is unknown. Blocks for a query only if the encoding is limited and the
+     * text has a character that the database has not accepted before.
+     */
+    public @Nullable String findEncodingProblem(String text) {
+        if (!this.limitedEncoding || text.codePoints().allMatch((c) -> c < 128 || this.encodable.contains(c))) {
+            return null;
+        }
+        try {
+            return execute((session) -> tryEncoding(session, text)).orElse(null);
+        }
+        catch (NotStoredException ex) {
+            // The operation that uses the text handles the outage.
+            return null;
+        }
+    }
+
+    private Optional<String> tryEncoding(SqlSession session, String text) throws SQLException {
+        try {
+            session.exists(new Sql("select length(?)", text));
+            text.codePoints().forEach(this.encodable::add);
+            return Optional.empty();
+        }
+        catch (SQLException ex) {
+            if (!SqlFailure.UNENCODABLE.matches(ex)) {
+                throw ex;
+            }
+            return Optional.of("the database cannot store one of its characters. Avoid that character, or use a"
+                    + " database with the encoding UTF8 (" + ex.getMessage() + ")");
+        }
+    }
+
     private <T> T execute(Work<T> work, Operation operation) {
         return await(operation, () -> operation.runWithRetry(work));
     }
@@ -295,6 +337,7 @@ public final class SqlExecutor {
         Dialect known = this.dialect;
         if (known == null) {
             known = Dialects.of(connection);
+            this.limitedEncoding = !known.storesUnicode(connection);
             this.dialect = known;
         }
         return known;
