@@ -101,7 +101,7 @@ public final class RandomRecords {
             case 0 -> new RegistryCommand.Create(spec(key), this.random.nextInt(5), member(), Role.ACTIVE,
                     1 + this.random.nextInt(10), false);
             case 1 -> new RegistryCommand.Take(child, epoch(current), gone(), member(), Role.ACTIVE,
-                    1 + this.random.nextInt(2), this.random.nextInt(10));
+                    1 + this.random.nextInt(2), this.random.nextInt(10), null);
             case 2 -> new RegistryCommand.Transfer(child, member(), claimEpoch(current),
                     this.random.nextBoolean() ? member() : null, this.random.nextInt(10));
             case 3 -> new RegistryCommand.Update(child, member(), claimEpoch(current), state(),
@@ -109,7 +109,8 @@ public final class RandomRecords {
             case 4 -> new RegistryCommand.Remove(child, 1 + this.random.nextInt(5), Ending.BY_APPLICATION);
             case 5 -> new RegistryCommand.Complete(child, member(), claimEpoch(current), 1 + this.random.nextInt(5),
                     Ending.COMPLETED);
-            case 6 -> new RegistryCommand.Promote(child, epoch(current), gone(), member(), this.random.nextInt(10));
+            case 6 ->
+                new RegistryCommand.Promote(child, epoch(current), gone(), member(), this.random.nextInt(10), null);
             case 7 -> new RegistryCommand.Withdraw(child, 6 + this.random.nextInt(2), 1 + this.random.nextInt(5), null);
             case 8 -> new RegistryCommand.ChangeSpec(spec(key), this.random.nextInt(5));
             case 9 -> new RegistryCommand.SetPaused(child, 6 + this.random.nextInt(2), this.random.nextBoolean(),

@@ -292,9 +292,8 @@ public final class HubCalls implements ChildClient.Caller {
         this.gate.run();
         String problem = (method != MERGE) ? this.routes.findEncodingProblem(key) : null;
         if (problem != null) {
-            return CompletableFuture
-                .failedFuture(new ChildCallException(key, Reason.NOT_SERIALIZABLE,
-                        "child '" + key + "': the ID is invalid, because " + problem, null, true, false));
+            return CompletableFuture.failedFuture(new ChildCallException(key, Reason.NOT_SERIALIZABLE,
+                    "child '" + key + "': the ID is invalid, because " + problem, null, true, false));
         }
         return call(key, method, args, timeout, this.routes.isLocal(key), null, idempotencyKey, this.lanes::add);
     }

@@ -76,11 +76,6 @@ public final class HubCoordinator {
                 settings.helloInterval(), settings.retryDelay(), this::membersChanged);
     }
 
-    /** Process an input and return the actions to execute, in order. */
-    public List<Effect> on(CoordinatorInput signal, Instant now) {
-        return on(List.of(signal), now);
-    }
-
     /**
      * Process the inputs in order and return the actions to execute. Decisions are made
      * once, after the last input, so that the resulting work is batched.

@@ -10,8 +10,6 @@ import com.hazelcast.core.HazelcastException;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.EndpointQualifier;
 import io.processhub.hazelcast.ClusterSecret;
-import io.processhub.hazelcast.HazelcastConfigs;
-import io.processhub.hazelcast.HazelcastSettings;
 import io.processhub.internal.hazelcast.bridge.HazelcastInternals;
 import io.processhub.internal.hazelcast.bridge.MemberLauncher;
 import io.processhub.internal.runtime.HubStartException;
@@ -33,10 +31,6 @@ public final class HazelcastMember {
     }
 
     private HazelcastMember() {
-    }
-
-    public static HazelcastInstance start(HazelcastSettings settings) {
-        return start(HazelcastConfigs.of(settings));
     }
 
     /**

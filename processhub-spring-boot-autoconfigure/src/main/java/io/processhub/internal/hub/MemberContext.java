@@ -29,9 +29,8 @@ record MemberContext(Member self, HubView view, RequestGate gate, Requests reque
         ExecutorService executor = Executors
             .newThreadPerTaskExecutor(Threads.virtual("processhub-" + setup.hubId() + "-answer"));
         RequestGate gate = new RequestGate(setup.hubId(), self.id(), view, setup.cluster().isCallOnly());
-        return new MemberContext(
-                self, view, gate, new Requests(setup.hubId(), gate, setup.types(),
-                        setup.states().store(), view.records(), executor, view::post),
+        return new MemberContext(self, view, gate, new Requests(setup.hubId(), gate, setup.types(),
+                setup.states().store(), view.records(), executor, view::post),
                 new ChildLocator(self.id(), view, setup.map(), gate),
                 new LeaseDeadline(clock, settings.partitionTolerance().quorum(1) > 0, settings.lease().duration(),
                         settings.lease().removalTimeout()),

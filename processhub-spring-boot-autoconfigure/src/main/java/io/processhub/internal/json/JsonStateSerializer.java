@@ -125,10 +125,9 @@ public final class JsonStateSerializer implements StateSerializer {
         after.unknown().forEach((owner, names) -> {
             for (String name : names) {
                 Assert.state(before.unknown().getOrDefault(owner, Set.of()).contains(name),
-                        () -> "they would move to another class, at "
-                                + JsonTrees.pathsOf(name, tree(bytes), "state")
-                                    .limit(MAX_PATHS)
-                                    .collect(Collectors.joining(" or ")));
+                        () -> "they would move to another class, at " + JsonTrees.pathsOf(name, tree(bytes), "state")
+                            .limit(MAX_PATHS)
+                            .collect(Collectors.joining(" or ")));
             }
         });
         try {

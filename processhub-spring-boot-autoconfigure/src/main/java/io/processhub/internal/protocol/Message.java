@@ -46,10 +46,6 @@ public sealed interface Message
      */
     record Hello(Member member, boolean reply, boolean knowsVoters, boolean missesMember, boolean informed,
             MemberProfile profile) implements Message {
-
-        public Hello(Member member, boolean answer, boolean knowsVoters, boolean missesMember, boolean informed) {
-            this(member, answer, knowsVoters, missesMember, informed, MemberProfile.NONE);
-        }
     }
 
     /** Announces that the sender is leaving permanently. */
@@ -75,10 +71,6 @@ public sealed interface Message
 
         public StartChildren {
             specs = List.copyOf(specs);
-        }
-
-        public StartChildren(String replyTo, long request, List<ChildSpec> specs, int hops) {
-            this(replyTo, request, specs, hops, false, false, 0, 0);
         }
 
         /** Return a copy of this request for forwarding some of its children. */

@@ -81,11 +81,6 @@ public sealed interface RegistryCommand {
             downHolders = Set.copyOf(downHolders);
         }
 
-        public Take(ChildKey key, long expectedEpoch, Set<MemberId> gone, MemberId member, Role role, int copies,
-                long leastEpoch) {
-            this(key, expectedEpoch, gone, member, role, copies, leastEpoch, null);
-        }
-
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {
             if (current == null || current.isRemoved() || current.isPaused() || current.epoch() != this.expectedEpoch
@@ -153,10 +148,6 @@ public sealed interface RegistryCommand {
 
         public Promote {
             downHolders = Set.copyOf(downHolders);
-        }
-
-        public Promote(ChildKey key, long expectedEpoch, Set<MemberId> gone, MemberId member, long leastEpoch) {
-            this(key, expectedEpoch, gone, member, leastEpoch, null);
         }
 
         @Override
@@ -317,10 +308,6 @@ public sealed interface RegistryCommand {
      */
     record Complete(ChildKey key, MemberId member, long epoch, long now,
             @Nullable Ending ending) implements RegistryCommand {
-
-        public Complete(ChildKey key, MemberId member, long epoch, long now) {
-            this(key, member, epoch, now, null);
-        }
 
         @Override
         public @Nullable ChildRecord apply(@Nullable ChildRecord current) {

@@ -51,11 +51,6 @@ public sealed interface VotingMessage extends Message {
             long version, long base, Map<ChildKey, Long> changes, @Nullable Duration lease, Duration extension,
             boolean awaitsArbiter) implements VotingMessage {
 
-        public LeaseRequest(MemberId holder, String replyTo, long sequence, Term term, @Nullable VoterSet voterSet,
-                long version, long base, Map<ChildKey, Long> changes) {
-            this(holder, replyTo, sequence, term, voterSet, version, base, changes, null, Duration.ZERO, false);
-        }
-
         public LeaseRequest {
             changes = copy(changes);
         }
@@ -80,11 +75,6 @@ public sealed interface VotingMessage extends Message {
     record LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
             VoterStatus status, Duration lease, boolean provisional,
             @Nullable Duration extension) implements VotingMessage {
-
-        public LeaseResponse(MemberId voter, long sequence, boolean confirmed, Map<ChildKey, Long> contested,
-                VoterStatus status, Duration lease) {
-            this(voter, sequence, confirmed, contested, status, lease, false, null);
-        }
 
         public LeaseResponse {
             contested = copy(contested);

@@ -214,20 +214,10 @@ public final class StandaloneChildRunner {
     /**
      * Create a runner for a child that has not started yet.
      * @param spec the spec that the child's context exposes
-     * @param child the instance to run and call
-     * @param type the child's class, which differs from that of {@code child} for a proxy
      * @param state the initial state, or {@code null} if there is none
+     * @param time the clock for alarms and idle timeouts
      * @throws IllegalArgumentException if the arguments do not match the child's type
      * @throws io.processhub.ChildStateException if the state cannot be serialized
-     */
-    public StandaloneChildRunner(ChildSpec spec, ChildProcess<?> child, Class<?> type, Role role,
-            @Nullable Object state) {
-        this(spec, Bean.of(child, type), role, state, List.of(), Time.WALL);
-    }
-
-    /**
-     * Create a runner for any kind of child.
-     * @param time the clock for alarms and idle timeouts
      */
     public StandaloneChildRunner(ChildSpec spec, Bean bean, Role role, @Nullable Object state,
             List<JacksonModule> modules, InstantSource time) {

@@ -28,6 +28,7 @@ import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.protocol.StallStep;
@@ -240,7 +241,7 @@ public final class CoordinatorHarness {
 
     void join(Member member) {
         nodes(A, member);
-        receive(new Message.Hello(member, true, false, false, false));
+        receive(new Message.Hello(member, true, false, false, false, MemberProfile.NONE));
     }
 
     void advance(Duration duration) {

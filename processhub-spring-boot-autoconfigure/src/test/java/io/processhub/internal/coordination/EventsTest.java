@@ -34,7 +34,7 @@ class EventsTest {
     void forwardedStartsArePublishedWithTheirOwner() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 100, A, B);
-        one.receive(new Message.StartChildren("node-z", 5, ofB, 0));
+        one.receive(new Message.StartChildren("node-z", 5, ofB, 0, false, false, 0, 0));
         assertThat(one.published(ProcessHubEvent.StartsForwarded.class))
             .containsExactly(new ProcessHubEvent.StartsForwarded(B.node(), keys(ofB)));
     }
@@ -74,9 +74,9 @@ class EventsTest {
         ChildRecord free = freed(one.inMap(spec(0)));
         one.receiveRecord(free);
         assertThat(one.published(ProcessHubEvent.ChildMoved.class)).isEmpty();
-        one.receiveRecord(Objects
-            .requireNonNull(new RegistryCommand.Take(free.key(), free.epoch(), Set.of(), heir.id(), Role.ACTIVE, 1, 0)
-                .apply(free)));
+        one.receiveRecord(Objects.requireNonNull(
+                new RegistryCommand.Take(free.key(), free.epoch(), Set.of(), heir.id(), Role.ACTIVE, 1, 0, null)
+                    .apply(free)));
         assertThat(one.published(ProcessHubEvent.ChildMoved.class)).singleElement()
             .extracting(ProcessHubEvent.ChildMoved::from, ProcessHubEvent.ChildMoved::to)
             .containsExactly(B.id(), heir.id());

@@ -13,6 +13,7 @@ import io.processhub.RestartPolicy;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.redundancy.Replication;
 import org.junit.jupiter.api.Test;
@@ -99,7 +100,7 @@ class FailedChildRelocatorTest {
         Member c = CoordinatorHarness.member("c");
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.receive(new CoordinatorInput.NodesChanged(A.node(), List.of(A.node(), B.node(), c.node())));
-        one.receive(new Message.Hello(c, true, false, false, false));
+        one.receive(new Message.Hello(c, true, false, false, false, MemberProfile.NONE));
         ChildSpec spec = ownedBy(A, 100, A, c).stream()
             .filter(ownedBy(B, 100, A, B, c)::contains)
             .findFirst()

@@ -6,6 +6,7 @@ import java.util.List;
 import io.processhub.Member;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
@@ -23,7 +24,7 @@ class FirstSyncTest {
     private final CoordinatorHarness one = CoordinatorHarness.beforeDiscovery();
 
     private static Message hello(Member member, boolean informed) {
-        return new Message.Hello(member, true, false, false, informed);
+        return new Message.Hello(member, true, false, false, informed, MemberProfile.NONE);
     }
 
     private int syncRequestsTo(Member member) {

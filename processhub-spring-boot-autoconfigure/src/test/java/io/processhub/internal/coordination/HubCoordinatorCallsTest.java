@@ -85,7 +85,7 @@ class HubCoordinatorCallsTest {
         CoordinatorHarness one = CoordinatorHarness.withB();
         ChildSpec child = ownedBy(A, 10, A, B).getFirst();
         one.inMap(new ChildRecord(child, 10, 2, List.of(), 5, 0));
-        one.receive(new Message.StartChildren(B.node(), 5, List.of(child), 0));
+        one.receive(new Message.StartChildren(B.node(), 5, List.of(child), 0, false, false, 0, 0));
         one.completeMapCalls();
         one.completeMapCalls();
         assertThat(one.sent(B, Message.StartResponse.class)).singleElement().satisfies((answer) -> {
@@ -98,7 +98,7 @@ class HubCoordinatorCallsTest {
     void startIsHandledLocallyAfterTooManyForwards() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         List<ChildSpec> ofB = ownedBy(B, 10, A, B);
-        one.receive(new Message.StartChildren("node-z", 5, ofB, 3));
+        one.receive(new Message.StartChildren("node-z", 5, ofB, 3, false, false, 0, 0));
         assertThat(one.sent(B, Message.StartChildren.class)).isEmpty();
         assertThat(one.take(Effect.CallMap.class)).hasSize(1);
     }

@@ -44,8 +44,8 @@ class HubCoordinatorTest {
         List<Effect.CallMap> calls = one.take(Effect.CallMap.class);
         assertThat(calls).hasSize(1);
         assertThat(calls.getFirst().commands()).hasSize(1000)
-            .allSatisfy((command) -> assertThat(command)
-                .isEqualTo(new RegistryCommand.Take(command.key(), 10, Set.of(B.id()), A.id(), Role.ACTIVE, 1, 11)));
+            .allSatisfy((command) -> assertThat(command).isEqualTo(
+                    new RegistryCommand.Take(command.key(), 10, Set.of(B.id()), A.id(), Role.ACTIVE, 1, 11, null)));
         assertThat(one.take(Effect.StartChild.class)).as("nothing starts before the map responds").isEmpty();
     }
 
@@ -95,7 +95,8 @@ class HubCoordinatorTest {
         one.nodes(A);
         Effect.CallMap call = one.take(Effect.CallMap.class).getFirst();
         Member winner = CoordinatorHarness.member("c");
-        ChildRecord row = new RegistryCommand.Take(CHILD.key(), 10, Set.of(B.id()), winner.id(), Role.ACTIVE, 1, 0)
+        ChildRecord row = new RegistryCommand.Take(CHILD.key(), 10, Set.of(B.id()), winner.id(), Role.ACTIVE, 1, 0,
+                null)
             .apply(one.inMap(CHILD));
         List<ChildRecord> rows = (row == null) ? List.of() : List.of(row);
         one.receive(new CoordinatorInput.MapResponse(call.call(), new ArrayList<>(rows)));

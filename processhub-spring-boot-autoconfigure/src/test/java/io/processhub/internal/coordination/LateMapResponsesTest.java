@@ -21,6 +21,7 @@ import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.registry.RegistryView;
@@ -57,7 +58,7 @@ class LateMapResponsesTest {
     private final List<Effect> effects = new ArrayList<>();
 
     private List<Effect> on(CoordinatorInput signal) {
-        List<Effect> happened = this.hub.on(signal, this.now);
+        List<Effect> happened = this.hub.on(List.of(signal), this.now);
         this.effects.addAll(happened);
         return happened;
     }
@@ -97,7 +98,7 @@ class LateMapResponsesTest {
 
     private void meet() {
         on(new CoordinatorInput.NodesChanged("n1", List.of("n1", "n2")));
-        on(new CoordinatorInput.Received(new Message.Hello(this.other, true, false, false, false)));
+        on(new CoordinatorInput.Received(new Message.Hello(this.other, true, false, false, false, MemberProfile.NONE)));
         later(Duration.ofSeconds(2));
     }
 
@@ -231,7 +232,7 @@ class LateMapResponsesTest {
             .toList();
         on(new CoordinatorInput.Received(new Message.Records(mine)));
         on(new CoordinatorInput.NodesChanged("n1", List.of("n1", "n2")));
-        on(new CoordinatorInput.Received(new Message.Hello(this.other, true, false, false, false)));
+        on(new CoordinatorInput.Received(new Message.Hello(this.other, true, false, false, false, MemberProfile.NONE)));
         Effect.AwaitWork stop = this.effects.stream()
             .filter(Effect.AwaitWork.class::isInstance)
             .map(Effect.AwaitWork.class::cast)
@@ -244,8 +245,8 @@ class LateMapResponsesTest {
                 new ExitReason.Stopped())));
         assertThat(transfer.commands().getFirst()).isInstanceOf(RegistryCommand.Transfer.class);
         // The other member starts to drain, so the child belongs here again.
-        on(new CoordinatorInput.Received(
-                new Message.Hello(this.other.withStatus(Member.Status.DRAINING), true, false, false, false)));
+        on(new CoordinatorInput.Received(new Message.Hello(this.other.withStatus(Member.Status.DRAINING), true, false,
+                false, false, MemberProfile.NONE)));
         later(Duration.ofSeconds(8));
         on(new CoordinatorInput.MapFailed(transfer.call(), "no answer within 8 s"));
         boolean startedHere = later(Duration.ofSeconds(3)).stream()

@@ -7,6 +7,7 @@ import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.MembershipView;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -24,7 +25,7 @@ class MembershipHandshakeTest {
     private static final Member C = CoordinatorHarness.member("c");
 
     private static CoordinatorInput hello(Member member) {
-        return new CoordinatorInput.Received(new Message.Hello(member, true, false, false, false));
+        return new CoordinatorInput.Received(new Message.Hello(member, true, false, false, false, MemberProfile.NONE));
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.processhub.Role;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.migration.HotSwap;
@@ -48,7 +49,7 @@ class MovedReplicaTest {
         CoordinatorHarness one = CoordinatorHarness
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE));
         one.nodes(A, B, C);
-        one.receive(new Message.Hello(C, true, false, false, false));
+        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE));
         one.receiveRecord(
                 new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)), 7, 0));
         one.takeAll();
@@ -70,7 +71,7 @@ class MovedReplicaTest {
         CoordinatorHarness one = CoordinatorHarness
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
         one.nodes(A, B, C);
-        one.receive(new Message.Hello(C, true, false, false, false));
+        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE));
         ChildRecord row = new ChildRecord(SPEC, 11, 1, List.of(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)),
                 7, 0);
         one.receiveRecord(row);
@@ -78,7 +79,8 @@ class MovedReplicaTest {
         one.receive(new CoordinatorInput.Move(1, SPEC.key(), C.id()));
         one.receive(new Message.ChildrenPrepared(C.id(), List.of(SPEC.key()), Map.of()));
         assertThat(one.take(Effect.FreezeChild.class)).hasSize(1);
-        one.receiveRecord(requireNonNull(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0).apply(row)));
+        one.receiveRecord(
+                requireNonNull(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0, null).apply(row)));
         assertThat(one.take(Effect.ChangeClaim.class)).isEmpty();
         one.receive(new CoordinatorInput.MoveRejected(SPEC.key(), 10, 1, true, "not now"));
         assertThat(one.take(Effect.ChangeClaim.class))

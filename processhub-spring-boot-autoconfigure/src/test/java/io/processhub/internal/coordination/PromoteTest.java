@@ -37,7 +37,7 @@ class PromoteTest {
 
     @Test
     void replacesTheReplicaOfADepartedMemberUnderTheNextEpoch() {
-        ChildRecord next = new Promote(KEY, 12, Set.of(A), B, 0).apply(ROW);
+        ChildRecord next = new Promote(KEY, 12, Set.of(A), B, 0, null).apply(ROW);
         assertThat(next.epoch()).isEqualTo(13);
         assertThat(next.version()).isEqualTo(ROW.version() + 1);
         assertThat(next.claims()).containsExactly(claim(B, 13, Role.ACTIVE), claim(C, 12, Role.PASSIVE));
@@ -45,7 +45,7 @@ class PromoteTest {
 
     @Test
     void demotesThePreviouslyActiveReplica() {
-        ChildRecord next = new Promote(KEY, 12, Set.of(), C, 0).apply(ROW);
+        ChildRecord next = new Promote(KEY, 12, Set.of(), C, 0, null).apply(ROW);
         assertThat(next.claims()).containsExactly(claim(A, 10, Role.PASSIVE), claim(B, 11, Role.PASSIVE),
                 claim(C, 13, Role.ACTIVE));
         assertThat(next.active()).contains(claim(C, 13, Role.ACTIVE));
@@ -53,29 +53,29 @@ class PromoteTest {
 
     @Test
     void takesTheEpochThatWasGranted() {
-        assertThat(new Promote(KEY, 12, Set.of(A), B, 40).apply(ROW).claimOf(B).epoch()).isEqualTo(40);
+        assertThat(new Promote(KEY, 12, Set.of(A), B, 40, null).apply(ROW).claimOf(B).epoch()).isEqualTo(40);
     }
 
     @Test
     void unparksThePromotedReplica() {
         Claim parked = claim(B, 11, Role.PASSIVE).with(Claim.State.FAILED, 3, "boom");
-        ChildRecord next = new Promote(KEY, 12, Set.of(A), B, 0).apply(row(0, claim(A, 10, Role.ACTIVE), parked));
+        ChildRecord next = new Promote(KEY, 12, Set.of(A), B, 0, null).apply(row(0, claim(A, 10, Role.ACTIVE), parked));
         assertThat(next.claimOf(B)).isEqualTo(claim(B, 13, Role.ACTIVE).with(Claim.State.RUNNING, 3, "boom"));
     }
 
     @Test
     void doesNothingIfTheRecordHasChangedOrTheReplicaIsMissing() {
-        assertThat(new Promote(KEY, 11, Set.of(A), B, 0).apply(ROW)).isSameAs(ROW);
-        assertThat(new Promote(KEY, 12, Set.of(A), new MemberId("d"), 0).apply(ROW)).isSameAs(ROW);
+        assertThat(new Promote(KEY, 11, Set.of(A), B, 0, null).apply(ROW)).isSameAs(ROW);
+        assertThat(new Promote(KEY, 12, Set.of(A), new MemberId("d"), 0, null).apply(ROW)).isSameAs(ROW);
         ChildRecord stopped = row(99, ROW.claims().toArray(Claim[]::new));
-        assertThat(new Promote(KEY, 12, Set.of(A), B, 0).apply(stopped)).isSameAs(stopped);
-        assertThat(new Promote(KEY, 12, Set.of(A), B, 0).apply(null)).isNull();
+        assertThat(new Promote(KEY, 12, Set.of(A), B, 0, null).apply(stopped)).isSameAs(stopped);
+        assertThat(new Promote(KEY, 12, Set.of(A), B, 0, null).apply(null)).isNull();
     }
 
     @Test
     void secondOfTwoConcurrentPromotionsFails() {
-        ChildRecord first = new Promote(KEY, 12, Set.of(A), B, 0).apply(ROW);
-        assertThat(new Promote(KEY, 12, Set.of(A), C, 0).apply(first)).isSameAs(first);
+        ChildRecord first = new Promote(KEY, 12, Set.of(A), B, 0, null).apply(ROW);
+        assertThat(new Promote(KEY, 12, Set.of(A), C, 0, null).apply(first)).isSameAs(first);
     }
 
     private static Claim claim(MemberId member, long epoch, Role role) {

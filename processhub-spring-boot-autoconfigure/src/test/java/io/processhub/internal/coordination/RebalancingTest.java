@@ -7,6 +7,7 @@ import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubEvent.RedistributionEnded;
 import io.processhub.ProcessHubEvent.RedistributionStarted;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +45,7 @@ class RebalancingTest {
         one.join(B);
         one.tickAfter(Duration.ofMillis(800));
         one.nodes(A, B, C);
-        one.receive(new Message.Hello(C, true, false, false, false));
+        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE));
         one.tickAfter(Duration.ofMillis(800));
         assertThat(one.isRedistributing()).isTrue();
         one.tickAfter(Duration.ofMillis(800));

@@ -23,6 +23,7 @@ import io.processhub.coordination.LeaseSettings;
 import io.processhub.distribution.ConsistentHashing;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.registry.RegistryView;
 import io.processhub.migration.ColdSwap;
@@ -62,7 +63,7 @@ class RegistryBroadcasterTest {
     }
 
     private List<Effect> on(CoordinatorInput signal) {
-        return this.coordinator.on(signal, this.now);
+        return this.coordinator.on(List.of(signal), this.now);
     }
 
     private List<Effect> receive(Message message) {
@@ -73,7 +74,7 @@ class RegistryBroadcasterTest {
         on(new CoordinatorInput.NodesChanged(this.self.node(), this.members.stream().map(Member::node).toList()));
         this.members.stream()
             .skip(1)
-            .forEach((member) -> receive(new Message.Hello(member, true, false, false, false)));
+            .forEach((member) -> receive(new Message.Hello(member, true, false, false, false, MemberProfile.NONE)));
     }
 
     /** Let a map scan find a new record, which the member then broadcasts. */

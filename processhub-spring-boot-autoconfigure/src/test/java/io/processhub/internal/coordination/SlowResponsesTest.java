@@ -40,7 +40,7 @@ class SlowResponsesTest {
 
     @Test
     void ownerReportsAStartThatItGivesUp() {
-        this.one.receive(new Message.StartChildren(A.node(), 1, List.of(CHILD), 0));
+        this.one.receive(new Message.StartChildren(A.node(), 1, List.of(CHILD), 0, false, false, 0, 0));
         this.one.tickAfter(Duration.ofSeconds(40));
         this.one.completeMapCalls();
         assertThat(this.one.sent(A, Message.StartResponse.class)).flatMap(Message.StartResponse::errors)

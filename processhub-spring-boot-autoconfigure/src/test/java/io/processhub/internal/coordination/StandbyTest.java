@@ -11,6 +11,7 @@ import io.processhub.Member;
 import io.processhub.Role;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.migration.HotSwap;
@@ -41,7 +42,7 @@ class StandbyTest {
         standBy();
         this.one.nodes(A);
         assertThat(this.one.completeMapCalls()).flatExtracting(Effect.CallMap::commands)
-            .containsExactly(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(B.id()), A.id(), 12));
+            .containsExactly(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(B.id()), A.id(), 12, null));
         assertThat(this.one.inMap(SPEC).claims()).containsExactly(claim(A, 12, Role.ACTIVE));
         assertThat(this.one.take(Effect.ChangeClaim.class))
             .containsExactly(new Effect.ChangeClaim(SPEC.key(), 11, 1, claim(A, 12, Role.ACTIVE)));
@@ -97,7 +98,7 @@ class StandbyTest {
         assertThat(this.one.take(Effect.CallMap.class)).isEmpty();
         assertThat(this.one.endStopped()).hasSize(1);
         assertThat(this.one.completeMapCalls()).flatExtracting(Effect.CallMap::commands)
-            .containsExactly(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(A.id()), B.id(), 12));
+            .containsExactly(new RegistryCommand.Promote(SPEC.key(), 11, Set.of(A.id()), B.id(), 12, null));
         assertThat(this.one.inMap(SPEC).claims()).containsExactly(claim(B, 12, Role.ACTIVE));
     }
 
@@ -110,7 +111,7 @@ class StandbyTest {
             .withB(new Replication(new Factor(2), Model.ACTIVE_PASSIVE, Replication.Signal.NONE), new HotSwap(true));
         Member c = CoordinatorHarness.member("c");
         leaving.nodes(A, B, c);
-        leaving.receive(new Message.Hello(c, true, false, false, false));
+        leaving.receive(new Message.Hello(c, true, false, false, false, MemberProfile.NONE));
         leaving.receiveRecord(row(claim(A, 11, Role.ACTIVE), claim(B, 10, Role.PASSIVE)));
         leaving.receive(new CoordinatorInput.ChildUp(SPEC.key(), 11, 1));
         leaving.receive(new CoordinatorInput.Drain(false));
@@ -125,7 +126,8 @@ class StandbyTest {
     void demotedReplicaKeepsRunningAsStandby() {
         this.one.receiveRecord(row(claim(A, 10, Role.ACTIVE), claim(B, 11, Role.PASSIVE)));
         this.one.takeAll();
-        ChildRecord next = new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0).apply(this.one.inMap(SPEC));
+        ChildRecord next = new RegistryCommand.Promote(SPEC.key(), 11, Set.of(), B.id(), 0, null)
+            .apply(this.one.inMap(SPEC));
         this.one.receiveRecord(requireNonNull(next));
         assertThat(this.one.take(Effect.ChangeClaim.class))
             .containsExactly(new Effect.ChangeClaim(SPEC.key(), 10, 1, claim(A, 10, Role.PASSIVE)));
@@ -164,7 +166,7 @@ class StandbyTest {
                     new ChildRecord(spec, 11, 1, List.of(claim(A, 10, role), claim(B, 11, Role.ACTIVE)), 7, 0)));
         one.takeAll();
         Member heavier = B.withWeight(2);
-        one.receive(new Message.Hello(heavier, true, false, false, false));
+        one.receive(new Message.Hello(heavier, true, false, false, false, MemberProfile.NONE));
         one.completeMapCalls();
         return CoordinatorHarness.ownedBy(A, CHILDREN, A, heavier);
     }

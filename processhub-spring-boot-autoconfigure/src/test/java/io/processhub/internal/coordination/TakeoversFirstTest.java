@@ -12,6 +12,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.Role;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Outbox;
 import io.processhub.internal.protocol.RegistryCommand;
@@ -75,7 +76,7 @@ class TakeoversFirstTest {
     private static void joins(CoordinatorHarness one) {
         one.takeAll();
         one.nodes(A, B, C);
-        one.receive(new Message.Hello(C, true, false, false, false));
+        one.receive(new Message.Hello(C, true, false, false, false, MemberProfile.NONE));
     }
 
     private static List<ChildKey> owned() {

@@ -22,6 +22,7 @@ import io.processhub.distribution.ConsistentHashing;
 import io.processhub.distribution.LoadBalancer;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
+import io.processhub.internal.protocol.MemberProfile;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.RegistryCommand;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ class TransientFaultsTest {
     void helloAfterGoodbyeDoesNotReaddTheMember() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.receive(new Message.Goodbye(B.id()));
-        one.receive(new Message.Hello(B, false, false, false, true));
+        one.receive(new Message.Hello(B, false, false, false, true, MemberProfile.NONE));
         assertThat(one.membersByAge()).extracting(Member::id).containsExactly(A.id());
     }
 
@@ -104,7 +105,7 @@ class TransientFaultsTest {
         pass(one, Duration.ofSeconds(20));
         assertThat(one.take(Effect.StopChild.class)).isEmpty();
         one.nodes(A, B, CoordinatorHarness.member("c"));
-        one.receive(new Message.Hello(CoordinatorHarness.member("c"), true, false, false, false));
+        one.receive(new Message.Hello(CoordinatorHarness.member("c"), true, false, false, false, MemberProfile.NONE));
         pass(one, Duration.ofSeconds(5));
         assertThat(one.take(Effect.StopChild.class)).as("moves to the new member").isNotEmpty();
     }
@@ -135,7 +136,7 @@ class TransientFaultsTest {
     @Test
     void childStoppedBeforeItsStartCompletesStaysStopped() {
         CoordinatorHarness one = CoordinatorHarness.withB();
-        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0));
+        one.receive(new Message.StartChildren(B.node(), 7, List.of(OURS), 0, false, false, 0, 0));
         Effect.CallMap create = one.take(Effect.CallMap.class).getFirst();
         ChildRecord row = requireNonNull(create.commands().getFirst().apply(null));
         one.inMap(row);

@@ -74,7 +74,8 @@ class HazelcastMemberClusterTest {
     private static void assertFailsCleanly(HazelcastSettings settings, String message) {
         Set<HazelcastInstance> running = Hazelcast.getAllHazelcastInstances();
         Set<String> before = instancesWithThreads();
-        assertThatExceptionOfType(HubStartException.class).isThrownBy(() -> HazelcastMember.start(settings))
+        assertThatExceptionOfType(HubStartException.class)
+            .isThrownBy(() -> HazelcastMember.start(HazelcastConfigs.of(settings)))
             .withMessageContaining(message);
         assertThat(Hazelcast.getAllHazelcastInstances()).isEqualTo(running);
         await().untilAsserted(() -> assertThat(before).containsAll(instancesWithThreads()));
@@ -160,7 +161,7 @@ class HazelcastMemberClusterTest {
                 .withJoin(HazelcastSettings.Join.TCP,
                         List.of("127.0.0.1:" + this.port, "127.0.0.1:" + (this.port + 1)));
             long begin = System.nanoTime();
-            HazelcastMember.start(settings).getLifecycleService().terminate();
+            HazelcastMember.start(HazelcastConfigs.of(settings)).getLifecycleService().terminate();
             assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(60));
 
         }

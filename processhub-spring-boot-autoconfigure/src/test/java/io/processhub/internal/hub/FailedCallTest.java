@@ -2,6 +2,7 @@ package io.processhub.internal.hub;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildCallException;
@@ -10,6 +11,7 @@ import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
 import io.processhub.Role;
 import io.processhub.internal.test.StandaloneChildRunner;
+import io.processhub.internal.time.Time;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -53,7 +55,8 @@ class FailedCallTest {
     @Test
     void callerReceivesCausesAndStackTraceIsLoggedOnce(CapturedOutput output) throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-7", "reader", null),
-                new BrokenReader(), BrokenReader.class, Role.ACTIVE, null);
+                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, List.of(),
+                Time.WALL);
         child.start();
         Reader reader = child.client(Reader.class);
         for (int i = 0; i < 3; i++) {
@@ -73,7 +76,8 @@ class FailedCallTest {
     @Test
     void hugeExceptionMessageIsTruncated() throws Exception {
         StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("reader-8", "reader", null),
-                new BrokenReader(), BrokenReader.class, Role.ACTIVE, null);
+                StandaloneChildRunner.Bean.of(new BrokenReader(), BrokenReader.class), Role.ACTIVE, null, List.of(),
+                Time.WALL);
         child.start();
         Reader reader = child.client(Reader.class);
         assertThatExceptionOfType(ChildCallException.class).isThrownBy(() -> reader.reject(1_000_000))

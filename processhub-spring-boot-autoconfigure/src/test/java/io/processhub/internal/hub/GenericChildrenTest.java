@@ -23,6 +23,7 @@ import io.processhub.Role;
 import io.processhub.internal.handover.HandoverType;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.test.StandaloneChildRunner;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.internal.type.SpringChildTypes;
@@ -46,7 +47,8 @@ class GenericChildrenTest {
     private static final Mail MAIL = new Mail(new UUID(1, 2), new BigDecimal("1.50"));
 
     private final StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("a", "mails", List.of(MAIL)),
-            new MailStore(), MailStore.class, Role.ACTIVE, Map.of(MAIL.id(), MAIL));
+            StandaloneChildRunner.Bean.of(new MailStore(), MailStore.class), Role.ACTIVE, Map.of(MAIL.id(), MAIL),
+            List.of(), Time.WALL);
 
     private final Mails mails = this.child.client(Mails.class);
 

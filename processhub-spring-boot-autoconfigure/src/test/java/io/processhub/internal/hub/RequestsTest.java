@@ -63,8 +63,8 @@ class RequestsTest {
                     new VoterFile("hub", SELF, false)),
             false);
 
-    private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(), new HubStores(new MemoryStateStore()), this.view,
-            Runnable::run, this.signals::add);
+    private final Requests requests = new Requests("hub", this.gate, new TestChildTypes(),
+            new HubStores(new MemoryStateStore()), this.view, Runnable::run, this.signals::add);
 
     @BeforeEach
     void open() {

@@ -9,6 +9,7 @@ import io.processhub.ChildSpec;
 import io.processhub.Json;
 import io.processhub.Role;
 import io.processhub.internal.test.StandaloneChildRunner;
+import io.processhub.internal.time.Time;
 import io.processhub.internal.type.ArgsJson;
 import io.processhub.internal.type.ChildTypes;
 import org.assertj.core.api.InstanceOfAssertFactories;
@@ -42,8 +43,8 @@ class KotlinValuesTest {
         Object shapes = kotlin("SEVERAL_KINDS");
         Class<?> type = Class.forName("io.processhub.internal.json.KotlinValues$Draughtsman");
         ChildProcess<?> draughtsman = (ChildProcess<?>) type.getConstructor().newInstance();
-        StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("a", "draughtsman", args), draughtsman,
-                type, Role.ACTIVE, shapes);
+        StandaloneChildRunner child = new StandaloneChildRunner(ChildSpec.of("a", "draughtsman", args),
+                StandaloneChildRunner.Bean.of(draughtsman, type), Role.ACTIVE, shapes, List.of(), Time.WALL);
         child.start();
         assertThat(child.ask(shapes, Integer.class, Duration.ofSeconds(30)).get()).isEqualTo(6);
         Class<?> api = Class.forName("io.processhub.internal.json.KotlinValues$Drawings");

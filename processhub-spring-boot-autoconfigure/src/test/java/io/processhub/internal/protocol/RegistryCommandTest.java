@@ -135,12 +135,12 @@ class RegistryCommandTest {
 
         @Test
         void addsASecondReplicaIfTwoAreWanted() {
-            assertThat(new Take(KEY, 10, Set.of(), B, Role.PASSIVE, 2, 0).apply(HELD_BY_A).claims())
+            assertThat(new Take(KEY, 10, Set.of(), B, Role.PASSIVE, 2, 0, null).apply(HELD_BY_A).claims())
                 .containsExactly(claim(A, 10), new Claim(B, 11, Role.PASSIVE, Claim.State.RUNNING, 1, null));
         }
 
         private static Take take(long expectedEpoch, Set<MemberId> gone) {
-            return new Take(KEY, expectedEpoch, gone, B, Role.ACTIVE, 1, 0);
+            return new Take(KEY, expectedEpoch, gone, B, Role.ACTIVE, 1, 0, null);
         }
 
     }
@@ -255,7 +255,7 @@ class RegistryCommandTest {
 
         @Test
         void givesTheClaimUpAndRemovesTheChild() {
-            assertThat(new Complete(KEY, A, 10, 77).apply(HELD_BY_A)).isEqualTo(row(10, 6, 77));
+            assertThat(new Complete(KEY, A, 10, 77, null).apply(HELD_BY_A)).isEqualTo(row(10, 6, 77));
         }
 
         @Test
@@ -263,19 +263,19 @@ class RegistryCommandTest {
             ChildSpec large = SPEC.tag("fx").metadata("desk", "London");
             ChildRecord held = new ChildRecord(large, 10, 5, HELD_BY_A.claims(), 7, 0);
             assertThat(new Remove(KEY, 77, null).apply(held).spec()).isEqualTo(large);
-            assertThat(new Complete(KEY, A, 10, 77).apply(held)).isEqualTo(row(10, 6, 77));
+            assertThat(new Complete(KEY, A, 10, 77, null).apply(held)).isEqualTo(row(10, 6, 77));
         }
 
         @Test
         void keepsTheRemovalTimeOfAStoppedChild() {
-            assertThat(new Complete(KEY, A, 10, 777).apply(STOPPING_ON_A)).isEqualTo(row(10, 6, 99));
+            assertThat(new Complete(KEY, A, 10, 777, null).apply(STOPPING_ON_A)).isEqualTo(row(10, 6, 99));
         }
 
         @Test
         void doesNothingWithoutTheClaim() {
-            assertThat(new Complete(KEY, B, 10, 77).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
-            assertThat(new Complete(KEY, A, 9, 77).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
-            assertThat(new Complete(KEY, A, 10, 77).apply(null)).isNull();
+            assertThat(new Complete(KEY, B, 10, 77, null).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
+            assertThat(new Complete(KEY, A, 9, 77, null).apply(HELD_BY_A)).isSameAs(HELD_BY_A);
+            assertThat(new Complete(KEY, A, 10, 77, null).apply(null)).isNull();
         }
 
     }

@@ -66,7 +66,7 @@ class GrantTableTest {
         long version = base + 1;
         this.versions.put(holder, version);
         Map<ChildKey, Long> contested = this.table.renew(new VotingMessage.LeaseRequest(holder, "", ++this.sequence,
-                Term.NONE, null, version, base, new LinkedHashMap<>(changes)), this.now);
+                Term.NONE, null, version, base, new LinkedHashMap<>(changes), null, Duration.ZERO, false), this.now);
         assertThat(contested).isNotNull();
         return contested;
     }
@@ -225,8 +225,8 @@ class GrantTableTest {
         assertThat(this.table.holderOf(entity)).isEqualTo(ANN);
         this.table.purgeEntities(this.now, (_) -> false);
         assertThat(this.table.all()).extracting(VotingMessage.Grant::key).containsExactly(KEY);
-        assertThat(this.table
-            .renew(new VotingMessage.LeaseRequest(ANN, "", ++this.sequence, Term.NONE, null, 0, 0, Map.of()), this.now))
+        assertThat(this.table.renew(new VotingMessage.LeaseRequest(ANN, "", ++this.sequence, Term.NONE, null, 0, 0,
+                Map.of(), null, Duration.ZERO, false), this.now))
             .as("response to a request that lists only changes")
             .isNull();
     }
@@ -274,8 +274,8 @@ class GrantTableTest {
         renew(ANN, Map.of(ENTITY, 0L));
         GrantTable reader = new GrantTable(RESERVATION_TIMEOUT);
         reader.merge(this.table.all(), this.now);
-        assertThat(reader.renew(new VotingMessage.LeaseRequest(ANN, "", 1, Term.NONE, null, 1, -1, Map.of(RANGE, 5L)),
-                this.now))
+        assertThat(reader.renew(new VotingMessage.LeaseRequest(ANN, "", 1, Term.NONE, null, 1, -1, Map.of(RANGE, 5L),
+                null, Duration.ZERO, false), this.now))
             .isEmpty();
     }
 

@@ -115,7 +115,8 @@ public abstract class RegistryMapContract {
         assertThat(moved.epoch()).isGreaterThan(created.epoch());
         assertThat(moved.claimOf(OTHER)).isNotNull();
         assertThat(apply(0, remove("a")).getFirst().isRemoved()).isTrue();
-        ChildRecord released = apply(0, new RegistryCommand.Complete(moved.key(), OTHER, moved.epoch(), 5)).getFirst();
+        ChildRecord released = apply(0, new RegistryCommand.Complete(moved.key(), OTHER, moved.epoch(), 5, null))
+            .getFirst();
         assertThat(released.claims()).isEmpty();
         assertThat(apply(0, new RegistryCommand.Purge(released.key(), released.epoch(), released.version() - 1)))
             .containsExactly(released);
@@ -180,7 +181,7 @@ public abstract class RegistryMapContract {
     }
 
     private ChildRecord complete(ChildRecord row, long now) throws Exception {
-        return apply(0, new RegistryCommand.Complete(row.key(), MEMBER, row.epoch(), now)).getFirst();
+        return apply(0, new RegistryCommand.Complete(row.key(), MEMBER, row.epoch(), now, null)).getFirst();
     }
 
     private List<ChildRecord> apply(int node, RegistryCommand... commands) throws Exception {

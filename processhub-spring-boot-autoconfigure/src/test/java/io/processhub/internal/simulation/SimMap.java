@@ -135,12 +135,12 @@ final class SimMap {
     private RegistryCommand tamper(RegistryCommand command, @Nullable ChildRecord current) {
         if (this.bug == Bug.NO_COMPARE_AND_SET && command instanceof RegistryCommand.Take take && current != null) {
             return new RegistryCommand.Take(take.key(), current.epoch(), take.downHolders(), take.member(), take.role(),
-                    9, 0);
+                    9, 0, null);
         }
         if (this.bug == Bug.PROMOTED_WITHOUT_EPOCH_CHECK && command instanceof RegistryCommand.Promote promote
                 && current != null) {
             return new RegistryCommand.Promote(promote.key(), current.epoch(), promote.downHolders(), promote.member(),
-                    0);
+                    0, null);
         }
         if (this.bug == Bug.EPOCH_REUSED && command instanceof RegistryCommand.Restore restore) {
             ChildRecord row = restore.childRecord();

@@ -253,7 +253,7 @@ final class SimNode {
             return;
         }
         long before = WorkCounter.done();
-        List<Effect> effects = this.coordinator.on(signal, this.clock.now());
+        List<Effect> effects = this.coordinator.on(List.of(signal), this.clock.now());
         this.steps.accept(WorkCounter.done() - before);
         perform(effects);
     }

@@ -19,7 +19,7 @@ final class UncheckedOwnVote {
             case VotingMessage.GrantResponse answer -> new VotingMessage.GrantResponse(answer.voter(),
                     answer.sequence(), answer.confirmed(), Map.of(), answer.status());
             case VotingMessage.LeaseResponse answer -> new VotingMessage.LeaseResponse(answer.voter(),
-                    answer.sequence(), answer.confirmed(), Map.of(), answer.status(), answer.lease());
+                    answer.sequence(), answer.confirmed(), Map.of(), answer.status(), answer.lease(), false, null);
             default -> message;
         };
     }

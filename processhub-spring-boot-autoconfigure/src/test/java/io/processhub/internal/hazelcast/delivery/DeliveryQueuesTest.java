@@ -125,7 +125,7 @@ class DeliveryQueuesTest {
     void onlyAnOccasionalLeaseRequestIsNotAcknowledged() {
         this.sameVersion = true;
         Message request = new VotingMessage.LeaseRequest(new MemberId("member"), "node", 1, Term.NONE, null, 0, 0,
-                Map.of());
+                Map.of(), null, Duration.ZERO, false);
         await().pollInterval(Duration.ofMillis(700)).untilAsserted(() -> {
             this.sent.forEach((delivery) -> delivery.confirmation.complete(true));
             this.sent.clear();

@@ -157,7 +157,7 @@ class HazelcastClusterTest {
         for (int i = 0; i < 10_000; i++) {
             specs.add(ChildSpec.of("child-" + i, "type", null).metadata("tenant", "acme"));
         }
-        Message message = new Message.StartChildren("node", 1, specs, 0);
+        Message message = new Message.StartChildren("node", 1, specs, 0, false, false, 0, 0);
         new HazelcastCluster(this.members.get(0), "hub").send(id(this.members.get(1)), message);
         await().untilAsserted(() -> assertThat(listener.messages).containsExactly(message));
     }

@@ -160,9 +160,9 @@ class DurableRegistryMapClusterTest {
     void acknowledgedRecordsSurviveFullRestartWithoutClaimsAndStoppedChildrenStayStopped() {
         List<@Nullable ChildRecord> created = apply(creates(500));
         apply(List.of(remove(3)));
-        apply(List.of(new RegistryCommand.Complete(key(4), HOLDER, 2048, 4712)));
+        apply(List.of(new RegistryCommand.Complete(key(4), HOLDER, 2048, 4712, null)));
         apply(List.of(remove(5)));
-        ChildRecord gone = apply(List.of(new RegistryCommand.Complete(key(5), HOLDER, 2048, 4712))).getFirst();
+        ChildRecord gone = apply(List.of(new RegistryCommand.Complete(key(5), HOLDER, 2048, 4712, null))).getFirst();
         assertThat(gone).isNotNull();
         apply(List.of(new RegistryCommand.Purge(key(5), gone.epoch(), gone.version())));
         restartAll();
@@ -209,7 +209,7 @@ class DurableRegistryMapClusterTest {
         }
         apply(IntStream.range(0, 500)
             .<RegistryCommand>mapToObj(
-                    (i) -> new RegistryCommand.Take(key(i), 2048, Set.of(), HOLDER, Role.ACTIVE, 1, 3072))
+                    (i) -> new RegistryCommand.Take(key(i), 2048, Set.of(), HOLDER, Role.ACTIVE, 1, 3072, null))
             .toList());
         assertThat(this.store.loads).hasSizeLessThanOrEqualTo(2 * RegistryBucket.COUNT);
     }
@@ -238,8 +238,8 @@ class DurableRegistryMapClusterTest {
         IntStream.range(0, 100).forEach((i) -> commands.add(remove(i)));
         RejectedCommandsException refused = refusal(commands);
         assertThat(refused.reasons()).hasSize(200).containsValue("the store is down");
-        assertThat(apply(List
-            .of(new RegistryCommand.Take(key(0), 2048, Set.of(HOLDER), new MemberId("b#1"), Role.ACTIVE, 1, 2049))))
+        assertThat(apply(List.of(new RegistryCommand.Take(key(0), 2048, Set.of(HOLDER), new MemberId("b#1"),
+                Role.ACTIVE, 1, 2049, null))))
             .first()
             .satisfies((row) -> assertThat(row).isNotNull()
                 .satisfies((taken) -> assertThat(taken.epoch()).as("a takeover").isEqualTo(2049)));

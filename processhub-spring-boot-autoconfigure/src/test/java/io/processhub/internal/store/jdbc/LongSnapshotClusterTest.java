@@ -204,11 +204,12 @@ class LongSnapshotClusterTest {
                             Duration.ofDays(1), InstantSource.system()));
             new JdbcTemplate(new SingleConnectionDataSource(report, true))
                 .execute("begin isolation level repeatable read; select 1");
-            server.jdbc().update("""
-                    insert into PROCESSHUB_MESSAGE (slot, id, hub_id, sender, receiver, method, args, context,
-                        status, attempts, sent_at, queue, ready_at, due_at, retry_at, poll_at)
-                    values ('name', 'm', 'hub', 's', 'r', '', '', '', 'STARTED', 0, 0, ?, 0, 0, 0, 0)""",
-                    TextDigest.hex("hub", "STARTED"));
+            server.jdbc()
+                .update("""
+                        insert into PROCESSHUB_MESSAGE (slot, id, hub_id, sender, receiver, method, args, context,
+                            status, attempts, sent_at, queue, ready_at, due_at, retry_at, poll_at)
+                        values ('name', 'm', 'hub', 's', 'r', '', '', '', 'STARTED', 0, 0, ?, 0, 0, 0, 0)""",
+                        TextDigest.hex("hub", "STARTED"));
             store.messages().checkSnapshots();
             Time.advance(Duration.ofMinutes(5));
             await().until(() -> {
