@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.runtime.ThreadContext;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,6 +114,7 @@ public class Execution implements AutoCloseable {
 
     final ExecutionMonitor.Deadline interruptAfter(Duration timeout) {
         this.deadline = owner().monitor().interruptAfter(timeout);
+        ThreadContext.current().withTimeout(this.deadline).bind();
         return this.deadline;
     }
 

@@ -67,7 +67,10 @@ public enum Step {
      */
     COMMIT((execution) -> execution.queued().beginUnit()),
 
-    /** Interrupts code that exceeds its configured timeout. The commit step is exempt. */
+    /**
+     * Interrupts code that exceeds its configured timeout. The commit step is exempt, and
+     * {@code InterruptGuard} protects the end of a Spring transaction.
+     */
     TIMEOUT((execution) -> {
         Duration timeout = execution.timeout();
         if (timeout != null) {

@@ -18,6 +18,8 @@ import io.processhub.ProcessHubEvent;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogText;
 import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.runtime.CodeTimeout;
+import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.runtime.Threads;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -187,6 +189,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         }
 
         private ProcessHubEvent invoke(ProcessHubEvent event) {
+            ThreadContext.current().withTimeout(CodeTimeout.FIXED).bind();
             try {
                 if (!this.cancelled) {
                     this.hook.action().on(this.hook.event().cast(event));

@@ -90,7 +90,7 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
 
     @Override
     protected final ExecutionMonitor.Watch watch() {
-        return owner().monitor().watch(owner().key(), operation(), this.callee.owner()::restart);
+        return owner().monitor().watch(owner().key(), operation(), timeout(), this.callee.owner()::restart);
     }
 
     @Override
@@ -106,6 +106,12 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
         this.unit = begun;
         onExit(() -> {
             try {
+                // An interrupt is meant for the code, and must not fail the hub's writes.
+                // Only
+                // failed work does not wait for the store while its child stops.
+                if (this.failure == null || !this.callee.mailbox().isClosed()) {
+                    Thread.interrupted();
+                }
                 commit.run();
             }
             catch (Throwable ex) {

@@ -3,6 +3,7 @@ package io.processhub.internal.monitor;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -15,6 +16,7 @@ import io.processhub.internal.logging.RepeatedFailures;
 import io.processhub.internal.monitor.ExecutionSettings.OnBlocked;
 import io.processhub.internal.protocol.BlockedCode;
 import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.runtime.CodeTimeout;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.RunningClock;
 import org.jspecify.annotations.Nullable;
@@ -89,10 +91,12 @@ public final class ExecutionMonitor {
 
     /**
      * Monitor an operation on the current thread until the returned handle is closed.
+     * @param timeout the operation's own timeout, which does not count as blocked time
      * @param restart restarts the child
      */
-    public Watch watch(ChildKey key, String operation, Runnable restart) {
-        return add(new Watch(key, operation, restart, Duration.ZERO));
+    public Watch watch(ChildKey key, String operation, @Nullable Duration timeout, Runnable restart) {
+        Duration expected = (timeout != null) ? timeout.plus(this.settings.blockedAfter()) : Duration.ZERO;
+        return add(new Watch(key, operation, restart, expected));
     }
 
     private Watch add(Watch watch) {
@@ -199,13 +203,16 @@ public final class ExecutionMonitor {
     }
 
     /** The timeout of the code on one thread. Pauses of this member do not count. */
-    public final class Deadline implements AutoCloseable {
+    public final class Deadline implements CodeTimeout, AutoCloseable {
 
         private final Thread thread = Thread.currentThread();
 
         private final long timeout;
 
         private long since = ExecutionMonitor.this.clock.nanos();
+
+        /** Since when a transaction has been ending, if one is. */
+        private @Nullable Long endingSince;
 
         private boolean exceeded;
 
@@ -217,13 +224,28 @@ public final class ExecutionMonitor {
 
         private synchronized void check() {
             long now = ExecutionMonitor.this.clock.nanos();
-            if (!this.closed && now - this.since >= this.timeout) {
+            if (!this.closed && now - this.since >= this.timeout
+                    && (this.endingSince == null || now - this.endingSince >= this.timeout)) {
                 this.since = now;
                 this.exceeded = true;
                 this.thread.interrupt();
             }
         }
 
+        @Override
+        public synchronized Runnable extend() {
+            // The transactions of a commit's callbacks must not extend it without end.
+            Long outer = this.endingSince;
+            this.endingSince = Objects.requireNonNullElseGet(outer, ExecutionMonitor.this.clock::nanos);
+            return () -> endExtension(outer);
+        }
+
+        private synchronized void endExtension(@Nullable Long outer) {
+            this.endingSince = outer;
+            check();
+        }
+
+        @Override
         public synchronized boolean isExceeded() {
             return this.exceeded;
         }

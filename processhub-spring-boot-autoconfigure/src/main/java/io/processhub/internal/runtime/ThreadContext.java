@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
  * @param transactions the thread's unit of work and its open Spring transactions
  * @param background limits the connections that the thread may hold
  * @param requester on whose behalf the thread makes requests to a hub
+ * @param timeout interrupts the code if it takes too long
  */
 public record ThreadContext(@Nullable Identity identity, @Nullable Owner owner, @Nullable Transactions transactions,
-        @Nullable BackgroundScope background, @Nullable Requester requester) {
+        @Nullable BackgroundScope background, @Nullable Requester requester, @Nullable CodeTimeout timeout) {
 
-    private static final ThreadContext EMPTY = new ThreadContext(null, null, null, null, null);
+    private static final ThreadContext EMPTY = new ThreadContext(null, null, null, null, null, null);
 
     private static final ThreadLocal<@Nullable ThreadContext> CURRENT = new ThreadLocal<>();
 
@@ -32,28 +33,32 @@ public record ThreadContext(@Nullable Identity identity, @Nullable Owner owner, 
     /** Make this the context of the current thread. */
     public void bind() {
         boolean empty = this.identity == null && this.owner == null && this.transactions == null
-                && this.background == null && this.requester == null;
+                && this.background == null && this.requester == null && this.timeout == null;
         CURRENT.set(empty ? null : this);
     }
 
     public ThreadContext withIdentity(@Nullable Identity next) {
-        return new ThreadContext(next, this.owner, this.transactions, this.background, this.requester);
+        return new ThreadContext(next, this.owner, this.transactions, this.background, this.requester, this.timeout);
     }
 
     public ThreadContext withOwner(@Nullable Owner next) {
-        return new ThreadContext(this.identity, next, this.transactions, this.background, this.requester);
+        return new ThreadContext(this.identity, next, this.transactions, this.background, this.requester, this.timeout);
     }
 
     public ThreadContext withTransactions(@Nullable Transactions next) {
-        return new ThreadContext(this.identity, this.owner, next, this.background, this.requester);
+        return new ThreadContext(this.identity, this.owner, next, this.background, this.requester, this.timeout);
     }
 
     ThreadContext withBackground(@Nullable BackgroundScope next) {
-        return new ThreadContext(this.identity, this.owner, this.transactions, next, this.requester);
+        return new ThreadContext(this.identity, this.owner, this.transactions, next, this.requester, this.timeout);
     }
 
     ThreadContext withRequester(@Nullable Requester next) {
-        return new ThreadContext(this.identity, this.owner, this.transactions, this.background, next);
+        return new ThreadContext(this.identity, this.owner, this.transactions, this.background, next, this.timeout);
+    }
+
+    public ThreadContext withTimeout(@Nullable CodeTimeout next) {
+        return new ThreadContext(this.identity, this.owner, this.transactions, this.background, this.requester, next);
     }
 
     /** Implemented by {@code mailbox.ChildIdentity}. */

@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.runtime.ConnectionWatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,11 +73,11 @@ public interface TransactionalStore {
 
     /**
      * Include a transaction's connection in {@link #abortDeadTransactions} until the
-     * result is run.
+     * watch ends.
      * @param joined whether the hub has joined that transaction, which must therefore be
      * on the primary server
      */
-    Runnable watch(Connection connection, boolean joined);
+    ConnectionWatch watch(Connection connection, boolean joined);
 
     /**
      * End the waits on dead connections, and return whether another server has taken over

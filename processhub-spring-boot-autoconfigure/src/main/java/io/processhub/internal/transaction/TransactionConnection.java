@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.CodeTimeout;
+import io.processhub.internal.runtime.ConnectionWatch;
 import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.store.TransactionalStore.SharedTransaction;
@@ -55,10 +57,20 @@ final class TransactionConnection implements TransactionSynchronization {
 
     private final @Nullable JpaSession jpa;
 
-    private final List<Runnable> watches = new ArrayList<>(1);
+    private final List<ConnectionWatch> watches = new ArrayList<>(1);
 
     /** While this holds, the transaction may be idle for any time. */
     private @Nullable BooleanSupplier keepAlive;
+
+    /** Whether the connection is only watched, and never joined. */
+    private boolean watchOnly;
+
+    private boolean flushed;
+
+    /** Whether no statement may be canceled, because the commit may have been sent. */
+    private boolean committing;
+
+    private boolean interrupted;
 
     private boolean resolved;
 
@@ -116,8 +128,7 @@ final class TransactionConnection implements TransactionSynchronization {
      * it.
      */
     static @Nullable TransactionConnection findProtected(TransactionalStore database) {
-        for (TransactionSynchronization known : TransactionSynchronizationManager.isSynchronizationActive()
-                ? TransactionSynchronizationManager.getSynchronizations() : List.<TransactionSynchronization>of()) {
+        for (TransactionSynchronization known : synchronizations()) {
             if (known instanceof TransactionConnection connection && connection.keepAlive != null
                     && connection.database == database) {
                 return connection;
@@ -143,18 +154,10 @@ final class TransactionConnection implements TransactionSynchronization {
         return join() != null;
     }
 
-    /**
-     * Only watch the connection for a failover, if it has been fetched. Nothing is sent
-     * on it.
-     */
+    /** Only watch the connection, for a failover and for an abandoned statement. */
     void watch() {
-        this.resolved = true;
-        TransactionSynchronizationManager.registerSynchronization(this);
-        if (this.jpa == null || !this.jpa.isUnconnected()) {
-            this.holders.stream()
-                .filter((holder) -> !mayBeLazy(holder))
-                .forEach((holder) -> this.watches.add(this.database.watch(holder.getConnection(), false)));
-        }
+        this.watchOnly = true;
+        open();
     }
 
     private static boolean mayBeLazy(ConnectionHolder holder) {
@@ -211,6 +214,10 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     private @Nullable SharedTransaction find() {
+        if (this.watchOnly) {
+            this.holders.forEach((holder) -> this.watches.add(this.database.watch(holder.getConnection(), false)));
+            return null;
+        }
         for (ConnectionHolder holder : this.holders) {
             SharedTransaction joined = this.database.join(holder.getConnection());
             if (joined != null) {
@@ -240,10 +247,46 @@ final class TransactionConnection implements TransactionSynchronization {
      * locked.
      */
     void flushJpa() {
-        if (this.jpa != null && this.jpa.flushesOnCommit() && this.execution instanceof TransactionStatus status
-                && !status.isRollbackOnly()) {
+        if (!this.flushed && this.jpa != null && this.jpa.flushesOnCommit()
+                && this.execution instanceof TransactionStatus status && !status.isRollbackOnly()) {
+            this.flushed = true;
             status.flush();
         }
+    }
+
+    /**
+     * Record that the next statement of the current transaction is its commit.
+     * @param execution the transaction, or {@code null} if its manager is not observed
+     */
+    static void committing(@Nullable TransactionExecution execution) {
+        for (TransactionSynchronization known : synchronizations()) {
+            if (known instanceof TransactionConnection connection && connection.execution == execution) {
+                if (connection.isJoined()) {
+                    // JPA's statements could not be canceled as a part of the commit.
+                    connection.flushJpa();
+                }
+                // The method may have caught the failure of its statement.
+                connection.cancelAbandonedStatement();
+                connection.committing = true;
+            }
+        }
+    }
+
+    private static List<TransactionSynchronization> synchronizations() {
+        return TransactionSynchronizationManager.isSynchronizationActive()
+                ? TransactionSynchronizationManager.getSynchronizations() : List.of();
+    }
+
+    private void cancelAbandonedStatement() {
+        recordInterrupt();
+        if (this.interrupted && !this.committing && !this.released) {
+            this.watches.forEach(ConnectionWatch::cancelAbandonedStatement);
+        }
+    }
+
+    private void recordInterrupt() {
+        CodeTimeout timeout = ThreadContext.current().timeout();
+        this.interrupted |= Thread.currentThread().isInterrupted() || (timeout != null && timeout.isExceeded());
     }
 
     @Override
@@ -252,8 +295,14 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     @Override
+    public void beforeCommit(boolean readOnly) {
+        recordInterrupt();
+    }
+
+    @Override
     public void beforeCompletion() {
-        if (this.jpa != null && !this.jpa.isHibernate()) {
+        recordInterrupt();
+        if (!this.watchOnly && this.jpa != null && !this.jpa.isHibernate()) {
             // Another provider may return the connection during the commit, without
             // notice.
             join();
@@ -276,10 +325,11 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     private void release() {
+        cancelAbandonedStatement();
         if (this.shared != null && !this.released) {
             this.exceededTimeout = this.shared.release();
         }
-        this.watches.forEach(Runnable::run);
+        this.watches.forEach(ConnectionWatch::end);
         this.released = true;
     }
 

@@ -189,6 +189,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             ThreadTransactions.afterBegin(transaction, failure);
+            InterruptGuard.register();
             StateBinding child = UnitOfWork.currentChild();
             if (child == null) {
                 if (failure == null && transaction.isNewTransaction()) {
@@ -216,6 +217,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         @Override
         public void beforeCommit(TransactionExecution transaction) {
             TransactionParticipant.committing(transaction);
+            TransactionConnection.committing(transaction);
         }
 
         @Override

@@ -97,6 +97,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
             participant
                 .vetoOnFailure(() -> new TransactionConnection(database, participant.resources, execution).watch());
         }
+        InterruptGuard.register();
         TransactionSynchronizationManager.registerSynchronization(participant);
         TransactionBindings.change((bound) -> bound.participant = participant);
     }
@@ -196,6 +197,7 @@ public final class TransactionParticipant implements TransactionSynchronization 
     public void beforeCommit(boolean readOnly) {
         if (this.execution == null) {
             write();
+            TransactionConnection.committing(null);
         }
     }
 

@@ -214,21 +214,29 @@ abstract class MessageContract {
 
     /** An interrupt, as of a timeout, only closes the connection. */
     @Tag("extended")
-    @Test
-    void statementOfAnInterruptedReceiverIsCanceled() {
+    @ParameterizedTest
+    @ValueSource(strings = { "writing", "readOnly", "catching" })
+    void statementOfAnInterruptedReceiverIsCanceled(String kind) {
         String product = SchemaCheck.dialectOf(this.cluster.jdbc().getDataSource()).product();
         assumeFalse(product.equals("H2"), "H2 runs the statement on the interrupted thread");
         boolean postgres = product.equals("PostgreSQL");
-        String sleep = postgres ? "select pg_sleep(600)" : "select benchmark(100000000000, sha2('a', 256))";
+        String sleep = (postgres ? "select pg_sleep(600)" : "select benchmark(100000000000, sha2('a', 256))")
+                + (kind.equals("writing") ? " as committed_at" : " as " + kind);
         String running = postgres ? "select 1 from pg_stat_activity where state = 'active' and query = ?"
                 : "select 1 from information_schema.processlist where info = ?";
         CompletableFuture<Thread> thread = new CompletableFuture<>();
-        this.hub.send(HubMessage.toChild(Accounts.Account.class, this.receiver.id(),
-                (account) -> account.transactional(script((a) -> {
-                    if (thread.complete(Thread.currentThread())) {
-                        a.jdbc().execute(sleep);
-                    }
-                }))));
+        String hang = script((a) -> {
+            if (thread.complete(Thread.currentThread())) {
+                TransactionTemplate template = new TransactionTemplate(a.manager());
+                template.setReadOnly(kind.equals("readOnly"));
+                Runnable statement = () -> a.jdbc().execute(sleep);
+                template.executeWithoutResult(
+                        kind.equals("catching") ? (_) -> assertThatThrownBy(statement::run) : (_) -> statement.run());
+            }
+        });
+        this.hub.send(HubMessage.toChild(Accounts.Account.class, this.receiver.id(), (account) -> {
+            var _ = kind.equals("readOnly") ? account.plain(hang) : account.transactional(hang);
+        }));
         await().until(() -> !this.cluster.jdbc().queryForList(running, sleep).isEmpty());
         thread.join().interrupt();
         await().until(() -> this.cluster.jdbc().queryForList(running, sleep).isEmpty());

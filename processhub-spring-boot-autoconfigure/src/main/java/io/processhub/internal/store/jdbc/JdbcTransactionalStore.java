@@ -21,6 +21,7 @@ import javax.sql.DataSource;
 
 import io.processhub.ChildKey;
 import io.processhub.durability.DurableTables;
+import io.processhub.internal.runtime.ConnectionWatch;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
@@ -329,9 +330,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     }
 
     @Override
-    public Runnable watch(Connection connection, boolean joined) {
-        return (joined || isInstalled()) ? this.matcher.watch(connection, joined) : () -> {
-        };
+    public ConnectionWatch watch(Connection connection, boolean joined) {
+        return (joined || isInstalled()) ? this.matcher.watch(connection, joined) : ConnectionWatch.NONE;
     }
 
     @Override

@@ -143,8 +143,8 @@ public interface Dialect {
     }
 
     /**
-     * Cancel the statement of a session whose client has disconnected. A commit must
-     * continue, because a cancellation could expose it before it is replicated.
+     * Cancel the statement of a session whose client has disconnected before it sent its
+     * commit.
      */
     default void cancelStatement(SqlSession session, long sessionId) throws SQLException {
     }

@@ -131,9 +131,8 @@ class MySqlDialect implements Dialect {
 
     @Override
     public void cancelStatement(SqlSession session, long sessionId) throws SQLException {
-        if (session.exists(
-                new Sql("select 1 from information_schema.processlist where id = ? and lower(info) not like '%commit%'",
-                        sessionId))) {
+        if (session.exists(new Sql("select 1 from information_schema.processlist where id = ? and command <> 'Sleep'",
+                sessionId))) {
             Sql.execute(session.connection(), "kill query " + sessionId);
         }
     }

@@ -108,7 +108,7 @@ final class PostgresDialect implements Dialect {
     @Override
     public void cancelStatement(SqlSession session, long sessionId) throws SQLException {
         session.exists(new Sql("select pg_cancel_backend(pid) from pg_stat_activity where pid = ? and state = 'active'"
-                + " and query not ilike '%commit%' and wait_event is distinct from 'SyncRep'", sessionId));
+                + " and wait_event is distinct from 'SyncRep'", sessionId));
     }
 
     /** A proxy accepts the connection, and then queues its statements. */

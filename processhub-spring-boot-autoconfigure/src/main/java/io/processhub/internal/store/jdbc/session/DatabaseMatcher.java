@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.runtime.ConnectionWatch;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
 import io.processhub.internal.store.jdbc.dialect.SqlSession;
 import org.jspecify.annotations.Nullable;
@@ -96,10 +97,10 @@ public final class DatabaseMatcher {
     }
 
     /**
-     * Abort a connection if its session ends unnoticed, until the result is run.
+     * Abort a connection if its session ends unnoticed, until the watch ends.
      * @param joined whether the connection is known to reach the hub's database
      */
-    public Runnable watch(Connection connection, boolean joined) {
+    public ConnectionWatch watch(Connection connection, boolean joined) {
         try {
             if (joined || isAffectedByFailover(connection)) {
                 return this.watchdog.watch(connection, joined);
@@ -108,8 +109,7 @@ public final class DatabaseMatcher {
         catch (SQLException ex) {
             log.debug("Failed to identify the database of a transaction.", ex);
         }
-        return () -> {
-        };
+        return ConnectionWatch.NONE;
     }
 
     /**
@@ -185,12 +185,12 @@ public final class DatabaseMatcher {
         Known known = this.connections.get(physical);
         if (known == null || !known.hub().isSameAs(current)) {
             // The host of a pooled connection may have vanished.
-            Runnable unwatch = this.watchdog.watch(connection, false);
+            ConnectionWatch watch = this.watchdog.watchUnidentified(connection);
             try {
                 known = new Known(DatabaseIdentity.of(physical), current);
             }
             finally {
-                unwatch.run();
+                watch.end();
             }
             this.connections.put(physical, known);
         }

@@ -9,12 +9,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.runtime.ConnectionWatch;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.store.jdbc.dialect.Dialect;
 import io.processhub.internal.store.jdbc.dialect.Dialects;
@@ -65,19 +67,32 @@ final class SessionWatchdog {
 
     }
 
-    private static final class Watch {
+    private final class Watch implements ConnectionWatch {
 
         private final Connection connection;
 
         private final long begin = Time.nanos();
 
-        /** The driver's connection, unless it may lead to a replica or a proxy. */
+        /** The driver's connection, unless it may lead to a proxy. */
         private volatile @Nullable Connection physical;
+
+        /** Whether the connection is known not to lead to a replica. */
+        private volatile boolean primary;
 
         private volatile int misses;
 
         Watch(Connection connection) {
             this.connection = connection;
+        }
+
+        @Override
+        public void cancelAbandonedStatement() {
+            Optional.ofNullable(this.physical).ifPresent(SessionWatchdog.this::cancelIfClosed);
+        }
+
+        @Override
+        public void end() {
+            SessionWatchdog.this.watches.remove(this);
         }
 
     }
@@ -87,23 +102,24 @@ final class SessionWatchdog {
         this.timeout = timeout.toNanos();
     }
 
-    /** Watch a connection until the result is run. */
-    Runnable watch(Connection connection, boolean primary) {
+    /** Watch a connection to any database, without sending a statement on it. */
+    ConnectionWatch watchUnidentified(Connection connection) {
+        Watch watch = new Watch(connection);
+        this.watches.add(watch);
+        return watch;
+    }
+
+    ConnectionWatch watch(Connection connection, boolean primary) {
         Watch watch = new Watch(connection);
         this.watches.add(watch);
         try {
-            watch.physical = primary ? identify(connection) : null;
+            watch.physical = identify(connection);
+            watch.primary = primary;
         }
         catch (SQLException ex) {
             log.debug("Failed to identify the session of a transaction.", ex);
         }
-        return () -> {
-            this.watches.remove(watch);
-            Connection physical = watch.physical;
-            if (physical != null && Thread.currentThread().isInterrupted()) {
-                cancelIfClosed(physical);
-            }
-        };
+        return watch;
     }
 
     /**
@@ -112,16 +128,26 @@ final class SessionWatchdog {
      */
     private void cancelIfClosed(Connection physical) {
         Session orphan = this.sessions.get(physical);
+        if (orphan == null || !isClosed(physical)) {
+            return;
+        }
         Threads.virtual("processhub-abort").start(() -> {
             try {
-                if (orphan != null && physical.isClosed()) {
-                    this.executor.execute((session) -> cancel(session, orphan));
-                }
+                this.executor.execute((session) -> cancel(session, orphan));
             }
-            catch (SQLException | RuntimeException ex) {
+            catch (RuntimeException ex) {
                 log.debug("Failed to cancel the statement of an interrupted transaction.", ex);
             }
         });
+    }
+
+    private static boolean isClosed(Connection physical) {
+        try {
+            return physical.isClosed();
+        }
+        catch (SQLException ex) {
+            return false;
+        }
     }
 
     private static boolean cancel(SqlSession session, Session orphan) throws SQLException {
@@ -193,6 +219,7 @@ final class SessionWatchdog {
     /** The hub may have moved to another node before it first recorded its server. */
     private boolean hasTransactionsBeside(String server) {
         return this.watches.stream()
+            .filter((watch) -> watch.primary)
             .map((watch) -> this.sessions.get(watch.physical))
             .anyMatch((session) -> session != null && !session.server().equals(server));
     }
@@ -202,7 +229,7 @@ final class SessionWatchdog {
      * @param idle whether each of the server's sessions is outside a transaction
      */
     private void judge(Watch watch, Session own, boolean singleWriter, Map<Long, Boolean> idle) {
-        Connection physical = watch.physical;
+        Connection physical = watch.primary ? watch.physical : null;
         Session session = (physical != null) ? this.sessions.get(physical) : null;
         if (physical == null || session == null || !session.user().equals(own.user())
                 || !session.server().equals(own.server())) {

@@ -1,0 +1,23 @@
+package io.processhub.internal.runtime;
+
+/** The timeout after which the hub interrupts the application's code on a thread. */
+public interface CodeTimeout {
+
+    /** A timeout that interrupts its thread once, and that cannot be extended. */
+    CodeTimeout FIXED = new CodeTimeout() {
+    };
+
+    /**
+     * Give the end of a transaction a whole timeout of its own, until the result is run.
+     */
+    default Runnable extend() {
+        return () -> {
+        };
+    }
+
+    /** Return whether this timeout is known to have interrupted the thread. */
+    default boolean isExceeded() {
+        return false;
+    }
+
+}

@@ -1,0 +1,173 @@
+package io.processhub.internal.transaction;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+import io.processhub.Hook;
+import io.processhub.HookRegistry;
+import io.processhub.HubMessage;
+import io.processhub.MessagePostponedException;
+import io.processhub.ProcessHubEvent;
+import io.processhub.internal.transaction.AccountCluster.Handle;
+import io.processhub.internal.transaction.Accounts.Bean;
+import io.processhub.support.Outlasting;
+import io.processhub.support.TestDatabase;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static io.processhub.internal.transaction.Accounts.script;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Code that outlasts its timeout still commits if it returns. H2 would not show a
+ * failure, because it has no socket that an interrupt could close.
+ */
+@Tag("extended")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class InterruptedCodeClusterTest {
+
+    private final TestDatabase database = TestDatabase.postgres();
+
+    private final AccountCluster cluster = new AccountCluster(this.database.url(),
+            "spring.datasource.hikari.maximum-pool-size=30", "spring.datasource.hikari.minimum-idle=0",
+            "processhub.calls.blocked-after=3s", "processhub.calls.on-blocked=interrupt",
+            "processhub.messages.receivers.durable.timeout=4s", "processhub.messages.receivers.stateless.timeout=4s",
+            "processhub.messages.receivers.serial.timeout=10m");
+
+    @AfterAll
+    void stop() {
+        this.cluster.close();
+        this.database.close();
+    }
+
+    /** The cases run together, because each of them waits for a timeout. */
+    @Test
+    void codeThatReturnsAfterItsInterruptCommitsOnce() throws Exception {
+        List<Case> cases = new ArrayList<>();
+        for (Outlasting way : Outlasting.values()) {
+            cases.add(begin("message", "durable", way, this::send));
+        }
+        cases.add(begin("stateless message", "stateless", Outlasting.JOIN, this::send));
+        cases.add(begin("own transaction", "durable", Outlasting.JOIN,
+                (to, work) -> this.cluster.hub().send(to.message(inOwnTransaction(work)))));
+        cases.add(begin("alarm", "ordinary", Outlasting.JOIN, (to, work) -> this.cluster.hub()
+            .send(to.message((a) -> a.wakeAt(Instant.EPOCH, inOwnTransaction(work))))));
+        cases.add(begin("call", "ordinary", Outlasting.JOIN, (to, work) -> Thread
+            .startVirtualThread(new FutureTask<>(() -> to.call().transactional(script(work::accept))))));
+        for (Case each : cases) {
+            // On a busy machine, an attempt can time out before it reaches its wait.
+            this.cluster.advanceUntil(() -> each.returns().get() > 0);
+            await(each.name()).untilAsserted(() -> assertThat(each.child().rows()).containsExactly(1L));
+            await(each.name()).until(() -> each.child().inbox().isEmpty());
+            assertThat(each.returns()).as(each.name()).hasValue(1);
+        }
+    }
+
+    private Case begin(String kind, String type, Outlasting way, BiConsumer<Handle, Consumer<Bean>> trigger) {
+        Case begun = new Case(kind + " " + way, this.cluster.create(type), new AtomicInteger());
+        trigger.accept(begun.child(), (a) -> {
+            a.insert(1);
+            way.awaitInterrupt();
+            if (!type.equals("stateless")) {
+                a.add(1);
+            }
+            a.hub().send(begun.child().message(Bean::amounts));
+            beforeCommit(() -> a.jdbc().execute("select pg_sleep(0.05)"));
+            begun.returns().incrementAndGet();
+        });
+        return begun;
+    }
+
+    private static void beforeCommit(Runnable callback) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean readOnly) {
+                callback.run();
+            }
+        });
+    }
+
+    private void send(Handle to, Consumer<Bean> work) {
+        String name = script(work::accept);
+        this.cluster.hub().send(HubMessage.toChild(Accounts.Account.class, to.id(), (a) -> a.transactional(name)));
+    }
+
+    private static Accounts.Script inOwnTransaction(Consumer<Bean> work) {
+        return (a) -> a.transaction(Propagation.REQUIRED, (_) -> work.accept(a));
+    }
+
+    @Test
+    void runMethodAndHookCommitAndStillSeeTheirInterrupt() {
+        List<Boolean> interrupted = new CopyOnWriteArrayList<>();
+        Runnable work = () -> {
+            this.cluster.bean(TransactionTemplate.class).executeWithoutResult((_) -> {
+                beforeCommit(() -> this.cluster.jdbc().execute("select pg_sleep(0.05)"));
+                Thread.currentThread().interrupt();
+            });
+            interrupted.add(Thread.interrupted());
+        };
+        AtomicBoolean first = new AtomicBoolean(true);
+        this.cluster.kit()
+            .members()
+            .forEach((member) -> member.bean(HookRegistry.class)
+                .register(Hook.of("interrupted", ProcessHubEvent.class, (_) -> {
+                    if (first.getAndSet(false)) {
+                        work.run();
+                    }
+                })));
+        this.cluster.start("running", script((_) -> work.run()));
+        await().untilAsserted(() -> assertThat(interrupted).containsExactly(true, true));
+    }
+
+    @Test
+    void interruptedReceiverCanPostpone() {
+        Handle to = this.cluster.create("serial");
+        AtomicInteger runs = new AtomicInteger();
+        send(to, (a) -> {
+            a.book(runs.incrementAndGet());
+            if (runs.get() < 5) {
+                Thread.currentThread().interrupt();
+                throw new MessagePostponedException(Duration.ZERO);
+            }
+        });
+        this.cluster.advanceUntil(() -> !to.inbox().contains("PENDING"));
+        assertThat(to.rows()).containsExactly(5L);
+    }
+
+    @Test
+    void receiverIsNotBlockedWithinItsTimeoutButAHangingCommitIsInterrupted() {
+        Handle slow = this.cluster.create("serial");
+        CompletableFuture<Boolean> response = new CompletableFuture<>();
+        CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+        send(slow, (_) -> interrupted.complete(response.join() && Thread.interrupted()));
+        await().until(() -> response.getNumberOfDependents() > 0);
+        // The first of these has no timeout, so it is interrupted as blocked.
+        List<Handle> hanging = List.of(this.cluster.create("ordinary"), this.cluster.create("durable"));
+        hanging.forEach((to) -> send(to, (_) -> beforeCommit(Outlasting.CLEAR_FLAG::awaitInterrupt)));
+        this.cluster.advanceUntil(() -> hanging.stream().allMatch((to) -> to.inbox().isEmpty()));
+        await().during(Duration.ofMillis(600)).until(() -> !interrupted.isDone());
+        response.complete(true);
+        assertThat(interrupted.join()).isFalse();
+    }
+
+    private record Case(String name, Handle child, AtomicInteger returns) {
+    }
+
+}
