@@ -7,7 +7,8 @@ import java.util.Objects;
  * Thrown by the receiver of a {@link HubMessage} to receive that message again later, for
  * example because a partner has responded with {@code Retry-After}. The method's changes
  * are rolled back as for any exception, but no attempt is counted and no failure is
- * logged. The exception may also be the cause of another one.
+ * logged. The exception may also be the cause of another one. Transactions that the
+ * method has already committed remain, and the next delivery runs the whole method again.
  * <p>
  * In a direct call, this is an ordinary exception.
  */

@@ -164,12 +164,7 @@ final class CallExecution extends MailboxExecution {
         Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
             if (cause instanceof MessagePostponedException postponed) {
-                String text = String.valueOf(postponed.getMessage());
-                // This ends the attempt first if the method has committed a part of its
-                // work.
-                outcome.failed(CallResult.Failed.of(Reason.CHILD_THREW, text));
-                attempt.outcome()
-                    .complete(new MessageAttempt.Outcome(MessageAttempt.Verdict.POSTPONED, text, postponed));
+                attempt.outcome().complete(outcome.postponed(postponed));
                 return true;
             }
         }

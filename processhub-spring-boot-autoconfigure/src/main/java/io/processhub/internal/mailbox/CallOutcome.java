@@ -3,6 +3,7 @@ package io.processhub.internal.mailbox;
 import java.nio.charset.StandardCharsets;
 
 import io.processhub.ChildCallException.Reason;
+import io.processhub.MessagePostponedException;
 import io.processhub.internal.json.ListOrder;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.FailureText;
@@ -83,6 +84,14 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
         return failed(
                 new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW, text + FailureText.withCauses(thrown),
                         thrown.getClass().getName(), declared, false, committed != Committed.NOTHING)));
+    }
+
+    MessageAttempt.Outcome postponed(MessagePostponedException postponement) {
+        this.gate.release(new CallResult.Shared(null), this.unit::postpone);
+        // A callback may have thrown the exception after the method's own commit.
+        return (this.unit.transaction().progress() == CallTransaction.Progress.COMPLETE)
+                ? new MessageAttempt.Outcome(MessageAttempt.Verdict.DONE, "") : new MessageAttempt.Outcome(
+                        MessageAttempt.Verdict.POSTPONED, String.valueOf(postponement.getMessage()), postponement);
     }
 
     CallResult failed(CallResult.Failed result) {

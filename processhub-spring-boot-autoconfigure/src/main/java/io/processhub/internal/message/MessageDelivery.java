@@ -252,6 +252,9 @@ public final class MessageDelivery implements MessageOutbox {
                     && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= now()) {
                 announce(noticeOf(message));
             }
+            else if (change instanceof MessageChange.Restore(StoredMessage message)) {
+                this.inboxes.store().restored(message);
+            }
         }
     }
 

@@ -19,9 +19,13 @@ public sealed interface MessageChange {
 
     /** Return the approximate number of bytes that a statement needs for some changes. */
     static int sizeOf(List<MessageChange> changes) {
-        return Math.clamp(changes.stream()
-            .mapToLong((change) -> (change instanceof Send send) ? send.message().size() : 128)
-            .sum(), 0, 1 << 30);
+        return Math.clamp(changes.stream().mapToLong((change) -> switch (change) {
+            case Send(StoredMessage message) -> message.size();
+            case Begin begin -> begin.deadLetter().size();
+            case Restore(StoredMessage message) -> message.size();
+            case Cancel _ -> 128;
+            case Consume _ -> 128;
+        }).sum(), 0, 1 << 30);
     }
 
     /** Stores a message, replacing any other in its slot. */
@@ -37,6 +41,20 @@ public sealed interface MessageChange {
      * same status.
      */
     record Consume(StoredMessage message) implements MessageChange {
+    }
+
+    /**
+     * Makes a message a dead letter, because its receiver commits a part of its work. The
+     * store retains the message's position and name for a {@link Restore}. The
+     * transaction fails as for a {@link Consume}.
+     */
+    record Begin(StoredMessage message, StoredMessage deadLetter) implements MessageChange {
+    }
+
+    /**
+     * Undoes a {@link Begin}, unless an operator has retried or discarded the message.
+     */
+    record Restore(StoredMessage message) implements MessageChange {
     }
 
 }

@@ -51,6 +51,9 @@ public final class StandaloneMessages implements MessageOutbox {
 
     private final SequencedMap<String, StoredMessage> stored = new LinkedHashMap<>();
 
+    /** The slots of begun messages that have been neither replaced nor canceled. */
+    private final Set<String> begun = new HashSet<>();
+
     private final Map<String, Retry> retries = new ConcurrentHashMap<>();
 
     private final List<PauseSet.Stored> pauses = new CopyOnWriteArrayList<>();
@@ -163,8 +166,26 @@ public final class StandaloneMessages implements MessageOutbox {
     public synchronized void committed(List<MessageChange> changes) {
         for (MessageChange change : changes) {
             switch (change) {
-                case MessageChange.Send(StoredMessage message) -> this.stored.putLast(message.slot(), message);
-                case MessageChange.Cancel(String slot) -> this.stored.remove(slot);
+                case MessageChange.Send(StoredMessage message) -> {
+                    this.begun.remove(message.slot());
+                    this.stored.putLast(message.slot(), message);
+                }
+                case MessageChange.Cancel(String slot) -> {
+                    this.begun.remove(slot);
+                    this.stored.remove(slot);
+                }
+                case MessageChange.Begin(StoredMessage message, StoredMessage deadLetter) -> {
+                    if (this.stored.remove(message.slot(), message)) {
+                        this.begun.add(message.slot());
+                    }
+                    this.stored.putLast(deadLetter.slot(), deadLetter);
+                }
+                case MessageChange.Restore(StoredMessage message) -> {
+                    this.stored.remove(message.id());
+                    if (this.begun.remove(message.slot())) {
+                        this.stored.putFirst(message.slot(), message);
+                    }
+                }
                 case MessageChange.Consume(StoredMessage message) -> this.stored.remove(message.slot(), message);
             }
         }

@@ -364,10 +364,20 @@ public final class CallTransaction {
             case Trigger.Key(Admission.Execute call) when begun || last && this.recorded == Progress.NONE ->
                 new Changes(null, null, List.of(),
                         new Changes.KeyChange(call.key(), call.receipt().withReply(encoded), !last), false);
-            case Trigger.Delivery(StoredMessage message) when begun ->
-                new Changes(null, null, List.of(deadLetter(message, UNFINISHED + " Cause: " + cause)), null, false);
+            case Trigger.Delivery(StoredMessage message) when begun -> new Changes(null, null,
+                    List.of(new MessageChange.Send(deadLetter(message, UNFINISHED + " Cause: " + cause))), null, false);
             case null, default -> Changes.NONE;
         };
+    }
+
+    /**
+     * Return what has to be committed if the receiver has postponed its message, instead
+     * of its pending changes. The receiver has requested a repetition, so that includes
+     * any part that it has committed.
+     */
+    public Changes postpone() {
+        return (this.trigger instanceof Trigger.Delivery(StoredMessage message) && this.recorded == Progress.BEGUN)
+                ? new Changes(null, null, List.of(new MessageChange.Restore(message)), null, false) : Changes.NONE;
     }
 
     private boolean hasLeftWork() {
@@ -380,9 +390,9 @@ public final class CallTransaction {
         List<MessageChange> all = new ArrayList<>(withPending ? this.messages : List.of());
         StoredMessage message = messageToConsume();
         if (message != null && advances) {
-            all.addFirst((this.recorded == Progress.NONE) ? new MessageChange.Consume(message)
-                    : new MessageChange.Cancel(message.id()));
-            all.addAll(complete ? List.of() : List.of(deadLetter(message, UNFINISHED)));
+            all.addFirst(!complete ? new MessageChange.Begin(message, deadLetter(message, UNFINISHED))
+                    : (this.recorded == Progress.NONE) ? new MessageChange.Consume(message)
+                            : new MessageChange.Cancel(message.id()));
         }
         Assignment<@Nullable Instant> time = withPending ? this.alarm : null;
         boolean clearsAlarm = this.trigger instanceof Trigger.Alarm && advances && complete && time == null
@@ -400,8 +410,8 @@ public final class CallTransaction {
         return (this.trigger instanceof Trigger.Delivery(StoredMessage message)) ? message : null;
     }
 
-    private static MessageChange deadLetter(StoredMessage message, String cause) {
-        return new MessageChange.Send(message.as(StoredMessage.Status.DEAD, message.attempts() + 1, cause));
+    private static StoredMessage deadLetter(StoredMessage message, String cause) {
+        return message.as(StoredMessage.Status.DEAD, message.attempts() + 1, cause);
     }
 
     private Changes.@Nullable KeyChange keyToStore(boolean complete) {

@@ -514,6 +514,15 @@ public class UnitOfWork {
         endWith(this.transaction.fail(reply, business, cause));
     }
 
+    /**
+     * Drop the changes of a receiver that has postponed its message, and end the unit.
+     * @throws ChildStateException if a necessary write is not confirmed
+     */
+    public final void postpone() {
+        this.undone = true;
+        endWith(this.transaction.postpone());
+    }
+
     private void endWith(Changes last) {
         try {
             commit(last);

@@ -223,12 +223,13 @@ final class TransactionRun {
     }
 
     private boolean apply(List<MessageChange> changes) {
-        assertThat(changes).as("a sender has made finished work fail")
-            .noneMatch((change) -> change instanceof MessageChange.Consume(StoredMessage message)
-                    && this.withdrawn.contains(message));
-        if (changes.stream()
-            .anyMatch((change) -> change instanceof MessageChange.Consume(StoredMessage message)
-                    && !pending().contains(message))) {
+        List<StoredMessage> consumed = changes.stream().flatMap((change) -> switch (change) {
+            case MessageChange.Consume consume -> Stream.of(consume.message());
+            case MessageChange.Begin begin -> Stream.of(begin.message());
+            default -> Stream.<StoredMessage>empty();
+        }).toList();
+        assertThat(consumed).as("a sender has made finished work fail").noneMatch(this.withdrawn::contains);
+        if (!pending().containsAll(consumed)) {
             return false;
         }
         for (MessageChange change : changes) {
@@ -236,6 +237,15 @@ final class TransactionRun {
                 case MessageChange.Send(StoredMessage message) -> this.messages.put(message.slot(), message);
                 case MessageChange.Consume(StoredMessage message) -> this.messages.remove(message.slot());
                 case MessageChange.Cancel(String slot) -> this.messages.remove(slot);
+                case MessageChange.Begin(StoredMessage message, StoredMessage deadLetter) -> {
+                    this.messages.remove(message.slot());
+                    this.messages.put(deadLetter.slot(), deadLetter);
+                }
+                case MessageChange.Restore(StoredMessage message) -> {
+                    if (this.messages.remove(message.id()) != null) {
+                        this.messages.put(message.slot(), message);
+                    }
+                }
             }
         }
         return true;
@@ -414,8 +424,10 @@ final class TransactionRun {
             if (!succeeds && any(4) == 0) {
                 call.delete();
             }
-            // Unlike a key or a message, an alarm repeats its committed parts.
-            String part = "p" + entry + ((trigger instanceof Trigger.Alarm) ? "-" + this.run.sequence++ : "");
+            boolean postpones = trigger instanceof Trigger.Delivery && outcome.equals("failed") && any(2) == 0;
+            // Only an alarm and a postponed message repeat their committed parts.
+            String part = "p" + entry
+                    + ((trigger instanceof Trigger.Alarm || postpones) ? "-" + this.run.sequence++ : "");
             boolean intact = switch (any(8)) {
                 case 0, 1, 2 -> runTransactionally(call, entry, succeeds);
                 case 3 -> {
@@ -434,7 +446,7 @@ final class TransactionRun {
             // A callback may also throw after the method's own transaction has committed.
             outcome = (intact && any(10) > 0) ? outcome : "failed";
             stage(outcome.equals("done") ? call.finish(bytes(outcome))
-                    : call.fail(bytes(outcome), outcome.equals("refused"), outcome));
+                    : postpones ? call.postpone() : call.fail(bytes(outcome), outcome.equals("refused"), outcome));
             return outcome;
         }
 

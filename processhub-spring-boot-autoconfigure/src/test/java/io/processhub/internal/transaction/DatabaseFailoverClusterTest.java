@@ -22,6 +22,7 @@ import io.processhub.ChildCallException;
 import io.processhub.ChildSpec;
 import io.processhub.HubMessage;
 import io.processhub.HubScheduled;
+import io.processhub.MessagePostponedException;
 import io.processhub.StateLostEvent;
 import io.processhub.actuate.HubHealthIndicator;
 import io.processhub.internal.hub.LocalHub;
@@ -52,6 +53,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -346,6 +348,36 @@ class DatabaseFailoverClusterTest {
                 .stream()
                 .allMatch((range) -> cluster.bean(LocalHub.class).ownership().registry().find(range).isPresent()));
             assertThat(losses).isEmpty();
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void messageThatIsPostponedAfterACommitKeepsItsPlaceBehindASnapshot() {
+        try (PostgresServer server = PostgresServer.startOrSkip();
+                AccountCluster cluster = new AccountCluster(server.url())) {
+            behindSnapshot(cluster, server, () -> {
+                Handle to = cluster.create("durable");
+                AtomicInteger runs = new AtomicInteger();
+                cluster.hub().send(to.message((a) -> {
+                    a.transaction(Propagation.REQUIRED, (_) -> a.insert(runs.incrementAndGet()));
+                    if (runs.get() == 1) {
+                        // Each count can raise the floor beyond this message.
+                        await().during(Duration.ofSeconds(10))
+                            .untilAsserted(() -> cluster.kit()
+                                .members()
+                                .forEach((member) -> member.bean(LocalHub.class)
+                                    .messages()
+                                    .requireDatabase()
+                                    .messages()
+                                    .countDue(a.child().key(), cluster.clock().millis(), 1)));
+                        throw new MessagePostponedException(Duration.ofSeconds(1));
+                    }
+                }));
+                cluster.hub().send(to.message((a) -> a.insert(10L * runs.get())));
+                cluster.advanceUntil(() -> to.inbox().isEmpty());
+                assertThat(to.rows()).containsExactly(1L, 2L, 20L);
+            });
         }
     }
 

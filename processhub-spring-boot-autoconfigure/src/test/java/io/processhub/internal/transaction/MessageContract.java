@@ -212,6 +212,42 @@ abstract class MessageContract {
         this.receiver.awaitState(5L, 6L);
     }
 
+    @ParameterizedTest
+    @CsvSource({ "durable,false", "durable,true", "stateless,false" })
+    void messageThatIsPostponedAfterACommitKeepsItsPlace(String type, boolean named) {
+        Handle to = this.cluster.create(type);
+        AtomicInteger runs = new AtomicInteger();
+        HubMessage message = to.message((a) -> {
+            a.transaction(Propagation.REQUIRED, (_) -> a.insert(runs.incrementAndGet()));
+            if (runs.get() == 1) {
+                // The first purge could remove the position, and the second the name.
+                database().purgeExpired();
+                database().purgeExpired();
+                throw new MessagePostponedException(Duration.ofSeconds(10));
+            }
+        });
+        inTransaction((_) -> {
+            this.hub.send(named ? message.named("n") : message);
+            this.hub.send(to.message((a) -> a.insert(10L * runs.get())));
+        });
+        drain(to);
+        assertThat(to.rows()).containsExactly(1L, 2L, 20L);
+        assertThat(to.inbox()).doesNotContain("DEAD");
+    }
+
+    @Test
+    void messageThatIsReplacedAfterACommitIsNotPostponed() {
+        AtomicInteger runs = new AtomicInteger();
+        this.hub.send(this.receiver.message((a) -> {
+            a.transaction(Propagation.REQUIRED, (_) -> a.insert(runs.incrementAndGet()));
+            CompletableFuture.runAsync(() -> this.hub.send(deposit(7).named("n")), Thread::startVirtualThread).join();
+            throw new MessagePostponedException(Duration.ofSeconds(10));
+        }).named("n"));
+        this.receiver.awaitState(7L);
+        assertThat(runs).hasValue(1);
+        assertThat(this.receiver.inbox()).doesNotContain("DEAD", "PENDING");
+    }
+
     /** An interrupt, as of a timeout, only closes the connection. */
     @Tag("extended")
     @ParameterizedTest

@@ -57,6 +57,10 @@ import org.jspecify.annotations.Nullable;
  * A {@code STARTED} row holds the name of a running copy, and shows that no sender has
  * replaced or canceled the message. A discarded row keeps the status {@code PENDING}, so
  * that a running attempt can commit.
+ * <p>
+ * While the receiver of a named message has committed only a part of its work, the
+ * running copy is a {@code STARTED} row without a sender. It retains the message's
+ * position, and keeps every version from purging the name.
  */
 final class JdbcMessageStore implements MessageStore {
 
@@ -184,6 +188,14 @@ final class JdbcMessageStore implements MessageStore {
                     sent.remove(slot);
                     canceled.add(slot);
                 }
+                case MessageChange.Begin(StoredMessage message, StoredMessage deadLetter) -> {
+                    if (!begin(session, message, deadLetter)) {
+                        // The message may have been discarded, which needs no dead
+                        // letter.
+                        consumed.add(message);
+                    }
+                }
+                case MessageChange.Restore(StoredMessage message) -> restore(session, message);
             }
         }
         for (List<StoredMessage> part : session.split(consumed, (_) -> 0)) {
@@ -198,6 +210,47 @@ final class JdbcMessageStore implements MessageStore {
         }
         insert(session, sent.values());
         return true;
+    }
+
+    /** The row changes in place, so that it retains its sequence number. */
+    private boolean begin(SqlSession session, StoredMessage message, StoredMessage deadLetter) throws SQLException {
+        Sql values = message.isNamed()
+                ? new Sql("status = ?, queue = ?, sender = '', receiver = '', args = '', context = '',"
+                        + " compensation = null, last_error = null", STARTED, this.startedQueue)
+                : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?", queue(Status.DEAD),
+                        deadLetter.attempts(), text(deadLetter.error()));
+        boolean begun = session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table)
+                + " set inbox = null, retry_inbox = null, retry_at = 0, poll_queue = null, ")
+            .add(values)
+            .add(" where slot = ? and id = ?", message.slot(), message.id())
+            .add(andInInbox())) == 1;
+        if (begun && message.isNamed()) {
+            insert(session, List.of(deadLetter));
+        }
+        return begun;
+    }
+
+    private void restore(SqlSession session, StoredMessage message) throws SQLException {
+        RowState deadLetter = new RowState(message.id(), message.id(), Status.DEAD.name());
+        RowState position = message.isNamed() ? new RowState(message.slot(), message.id(), STARTED) : deadLetter;
+        Map<RowState, Long> sequences = lock(session, List.of(deadLetter, position), new Sql(""));
+        Long sequence = sequences.get(position);
+        if (sequence != null && sequences.containsKey(deadLetter)) {
+            if (message.isNamed()) {
+                session.update(delete(session, List.of(deadLetter.slot())));
+            }
+            List<Object> row = new ArrayList<>(values(message));
+            row.add(sequence);
+            session.update(session.dialect().upsert(this.table, COLUMNS_AND_SEQUENCE, List.of(row)));
+        }
+    }
+
+    @Override
+    public void restored(StoredMessage message) {
+        InboxQueries known = this.queries.get();
+        if (known != null) {
+            known.restored(inbox(message.receiver()), queue(Status.PENDING), message.readyAt());
+        }
     }
 
     /** Return the independent changes of each written row. */
@@ -307,11 +360,10 @@ final class JdbcMessageStore implements MessageStore {
         int paused = purge(session, new Sql(expired, this.pauses.queue(), before));
         // Behind a long snapshot, each purge would visit all names that it has deleted.
         boolean waits = longSnapshot() != null && Time.nanos() - this.namesPurgedAt < MAX_PURGE_DELAY.toNanos();
-        int names = waits ? 0
-                : purge(session,
-                        new Sql("queue = ? and (select id from " + this.table
-                                + " running where running.slot = concat(m.slot, '" + StoredMessage.RUNNING
-                                + "')) is null", this.startedQueue));
+        int names = waits ? 0 : purge(session,
+                new Sql("queue = ? and (select id from " + this.table + " running where running.slot = concat(m.slot, '"
+                        + StoredMessage.RUNNING + "')) is null and (sender <> '' or (select id from " + this.table
+                        + " dead where dead.slot = m.id) is null)", this.startedQueue));
         if (!waits && names < PURGE_SIZE.get()) {
             this.namesPurgedAt = Time.nanos();
         }

@@ -45,6 +45,10 @@ public class InboxQueries {
         return Long.MIN_VALUE;
     }
 
+    /** Record that a message has returned to its former position. */
+    public void restored(String inbox, String queue, long readyAt) {
+    }
+
     /** Check whether a long snapshot makes queries visit deleted rows. */
     public void checkSnapshots(SqlSession session) throws SQLException {
     }

@@ -61,6 +61,12 @@ final class MessageFloors {
                 now - RAISE_INTERVAL, now + ThreadLocalRandom.current().nextLong(LIFETIME, 2 * LIFETIME));
     }
 
+    /** Lower the floor of an inbox or queue, so that it includes an earlier message. */
+    void lower(String name, long readyAt) {
+        this.floors.computeIfPresent(name, (_, floor) -> new Floor(0, Math.clamp(readyAt, 1, Math.max(1, floor.time())),
+                floor.settled(), floor.raisedAt(), floor.expiresAt()));
+    }
+
     /** Return the floors of some inboxes, in the same order. */
     List<Floor> ofInboxes(SqlSession session, List<String> inboxes, long settled, long now) throws SQLException {
         Map<String, Floor> found = new LinkedHashMap<>();

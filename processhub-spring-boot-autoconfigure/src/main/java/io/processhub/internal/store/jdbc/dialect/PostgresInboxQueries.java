@@ -65,6 +65,15 @@ final class PostgresInboxQueries extends InboxQueries {
     }
 
     @Override
+    public void restored(String inbox, String queue, long readyAt) {
+        SnapshotHorizon.Held held = this.horizon.held();
+        if (held != null) {
+            held.floors().lower(inbox, readyAt);
+            held.floors().lower(queue, readyAt);
+        }
+    }
+
+    @Override
     public void checkSnapshots(SqlSession session) throws SQLException {
         this.horizon.check(session);
     }
