@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 
 import io.processhub.ChildStateException;
 import io.processhub.internal.type.ChildMethods;
+import io.processhub.internal.type.Coroutines;
 import io.processhub.internal.type.ReactiveReturnAdapter;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -42,7 +43,7 @@ public final class Attempts {
 
     private static final Advisor FIRST = new DefaultPointcutAdvisor(OUTERMOST);
 
-    private static final Advisor LAST = new DefaultPointcutAdvisor(INNERMOST);
+    private static final Advisor LAST = new DefaultPointcutAdvisor(Coroutines.onCallThread(INNERMOST));
 
     private Function<@Nullable Object, byte @Nullable []> replies = (_) -> null;
 

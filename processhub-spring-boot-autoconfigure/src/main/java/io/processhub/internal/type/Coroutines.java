@@ -59,14 +59,16 @@ public final class Coroutines {
      * publisher there, so a JDBC transaction would end before the function begins. Other
      * invocations of that bean are not affected.
      */
-    private static final Advisor INNERMOST = new DefaultPointcutAdvisor((MethodInterceptor) (invocation) -> {
+    private static final Advisor INNERMOST = new DefaultPointcutAdvisor(onCallThread((invocation) -> {
         Method method = invocation.getMethod();
-        return (KotlinDetector.isSuspendingFunction(method)
-                && new Call(Thread.currentThread(), true).equals(CALL.get()))
-                        ? call(method, Objects.requireNonNull(invocation.getThis()),
-                                Arrays.copyOf(invocation.getArguments(), KotlinMethods.parameterCount(method)))
-                        : invocation.proceed();
-    });
+        return isInvokedByHub(method) ? call(method, Objects.requireNonNull(invocation.getThis()),
+                Arrays.copyOf(invocation.getArguments(), KotlinMethods.parameterCount(method)),
+                DeferringAdvice.contextOf(invocation)) : invocation.proceed();
+    }));
+
+    private static final Advisor OUTERMOST = new DefaultPointcutAdvisor(
+            (MethodInterceptor) (invocation) -> isInvokedByHub(invocation.getMethod())
+                    ? DeferringAdvice.observe(invocation) : invocation.proceed());
 
     /**
      * The invocation of a suspend function by the hub.
@@ -77,6 +79,19 @@ public final class Coroutines {
     }
 
     private Coroutines() {
+    }
+
+    private static boolean isInvokedByHub(Method method) {
+        return KotlinDetector.isSuspendingFunction(method) && new Call(Thread.currentThread(), true).equals(CALL.get());
+    }
+
+    /**
+     * Wrap an interceptor that follows the application's advice, so that it runs on the
+     * call's thread and sees the function's result even behind {@link DeferringAdvice}.
+     */
+    public static MethodInterceptor onCallThread(MethodInterceptor interceptor) {
+        return (invocation) -> (IS_PRESENT && KotlinDetector.isSuspendingFunction(invocation.getMethod()))
+                ? DeferringAdvice.proceed(invocation, interceptor) : interceptor.invoke(invocation);
     }
 
     /** Return why a suspend function cannot be called, or {@code null} if it can. */
@@ -111,10 +126,15 @@ public final class Coroutines {
      * @throws Throwable what the function throws
      */
     public static @Nullable Object call(Method method, Object bean, @Nullable Object[] args) throws Throwable {
+        return call(method, bean, args, null);
+    }
+
+    private static @Nullable Object call(Method method, Object bean, @Nullable Object[] args,
+            @Nullable Object reactorContext) throws Throwable {
         Assert.state(IS_PRESENT, () -> method + findProblem(method));
         completeWithinAdvice(bean);
         ReflectionUtils.makeAccessible(method);
-        Object result = Kotlin.runBlocking(new Call(Thread.currentThread(), bean instanceof Advised),
+        Object result = Kotlin.runBlocking(new Call(Thread.currentThread(), bean instanceof Advised), reactorContext,
                 (continuation) -> KotlinMethods.invoke(method, bean, args, continuation));
         Class<?> type = resultClass(method);
         if (result == null || result.equals(KotlinMethods.nullResult(method, type))) {
@@ -143,6 +163,7 @@ public final class Coroutines {
         else if (bean instanceof Advised proxy && !proxy.isFrozen()) {
             synchronized (proxy) {
                 if (proxy.indexOf(INNERMOST) < 0) {
+                    proxy.addAdvisor(0, OUTERMOST);
                     proxy.addAdvisor(INNERMOST);
                 }
             }
@@ -219,8 +240,11 @@ public final class Coroutines {
             return (call != null) ? !call.thread().equals(Thread.currentThread()) : reactor != null;
         }
 
-        static @Nullable Object runBlocking(Call call, Body body) throws InterruptedException {
-            Object result = BuildersKt.<Object>runBlocking(ThreadContextElementKt.asContextElement(CALL, call),
+        static @Nullable Object runBlocking(Call call, @Nullable Object reactorContext, Body body)
+                throws InterruptedException {
+            CoroutineContext context = ThreadContextElementKt.asContextElement(CALL, call);
+            Object result = BuildersKt.<Object>runBlocking(
+                    (reactorContext instanceof ReactorContext reactor) ? context.plus(reactor) : context,
                     (_, continuation) -> run(body, continuation));
             return (result instanceof Unit) ? null : result;
         }

@@ -5,6 +5,7 @@ import java.util.concurrent.CopyOnWriteArrayList
 import javax.sql.DataSource
 
 import io.processhub.CallOptions
+import io.processhub.ChildContext
 import io.processhub.HubEntity
 import io.processhub.HubMessage
 import io.processhub.HubScheduled
@@ -36,11 +37,13 @@ import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.extension.ExtendWith
 import org.junit.jupiter.params.ParameterizedTest
 import org.junit.jupiter.params.provider.EnumSource
+import org.junit.jupiter.params.provider.ValueSource
 import org.springframework.boot.test.system.CapturedOutput
 import org.springframework.boot.test.system.OutputCaptureExtension
 import org.springframework.context.ApplicationContext
 import org.springframework.context.annotation.Bean
 import org.springframework.context.annotation.Import
+import org.springframework.context.annotation.Primary
 import org.springframework.context.event.EventListener
 import org.springframework.core.PropagationContextElement
 import org.springframework.jdbc.core.JdbcTemplate
@@ -183,6 +186,67 @@ abstract class SuspendContract {
         await().until { nightlyRuns.isNotEmpty() }
         assertThat(nightlyRuns).containsOnly(true)
         assertThat(runBlocking { tally("nightly").callNightly() }).`as`("its bean's other functions").isEqualTo("caller")
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = [false, true])
+    fun reactiveTransactionCommitsOnlyIfTheFunctionReturns(asynchronous: Boolean): Unit = runBlocking {
+        ReactiveRows.asynchronous = asynchronous
+        val id = "$asynchronous-${context().startupDate}"
+        val book = hub.entity(Book::class.java, id)
+        assertThatThrownBy { runBlocking { book.write("$id unchecked") } }.hasMessageContaining("Check failed")
+        assertThatThrownBy { runBlocking { book.write("$id checked") } }.isInstanceOf(IOException::class.java)
+        assertThat(book.write("$id call")).isEqualTo(1)
+        assertThat(book.write("$id interrupted")).isEqualTo(2)
+        hub.send(HubMessage.toEntity(Book::class.java, id) { runBlocking { it.append("$id message") } })
+        await().until { book.size() == 3 }
+        context().publishEvent(Written(id, "$id unchecked"))
+        context().publishEvent(Written(id, "$id listener"))
+        await().until { book.size() == 4 }
+        assertThat(ReactiveRows.committed.filter { it.startsWith(id) })
+            .containsExactly("$id call", "$id interrupted", "$id message", "$id listener")
+        assertThat(jdbc.queryForList("select status from PROCESSHUB_MESSAGE where receiver like '%$id'")).isEmpty()
+    }
+
+    class Written(val book: String, val row: String)
+
+    interface Book {
+
+        @Throws(IOException::class)
+        suspend fun write(row: String): Int
+
+        suspend fun append(row: String)
+
+        fun size(): Int
+
+    }
+
+    @HubEntity("book")
+    open class BookEntity(private val state: State<Int>, private val child: ChildContext<Void>) : Book {
+
+        @Transactional("reactive")
+        override suspend fun write(row: String): Int {
+            delay(1)
+            ReactiveRows.insert(row)
+            state.set(size() + 1)
+            check(!row.endsWith(" unchecked"))
+            if (row.endsWith(" interrupted")) Thread.currentThread().interrupt()
+            return if (row.endsWith(" checked")) throw IOException("failed") else size()
+        }
+
+        @Transactional("reactive")
+        override suspend fun append(row: String) {
+            write(row)
+        }
+
+        @EventListener
+        @Transactional("reactive")
+        open suspend fun on(event: Written) {
+            if (child.key().value().endsWith(event.book)) write(event.row)
+        }
+
+        override fun size(): Int = state.orElse(0)
+
     }
 
     class Added(val tally: Int, val fail: Boolean)
@@ -346,10 +410,14 @@ abstract class SuspendContract {
 
     @EnableScheduling
     @EnableTransactionManagement(proxyTargetClass = true)
-    @Import(TallyEntity::class, TickerEntity::class, Nightly::class)
+    @Import(TallyEntity::class, TickerEntity::class, BookEntity::class, Nightly::class)
     open class Beans {
 
         @Bean
+        open fun reactive() = ReactiveRows
+
+        @Bean
+        @Primary
         open fun transactions(database: DataSource) = JdbcTransactionManager(database)
 
         @Bean
