@@ -7,9 +7,8 @@ import java.util.stream.Stream;
  * The table of the kinds of application code, and of the steps that each selects. The
  * steps always run in the order of {@link Step}.
  * <p>
- * A move's {@code readyToMove} and {@code exportState} instead run on a helper thread
- * with a timeout. {@code importState} during a promotion, and the destruction of an
- * unused prewarmed bean, have no protection.
+ * A move's {@code readyToMove} and {@code exportState} run on a helper thread with a
+ * timeout, which receives the transaction owner of the thread that waits for it.
  */
 public enum Kind {
 
@@ -55,11 +54,20 @@ public enum Kind {
      */
     HUB_SCHEDULED_ATTEMPT(List.of(Step.CONNECTION_BUDGET)),
 
-    /** A call of {@code onRole}. Only the first one is within {@link #RUN}. */
+    /**
+     * A call of {@code onRole}, or a promotion with its {@code importState}. Only the
+     * first {@code onRole} is within {@link #RUN}.
+     */
     ROLE_CHANGE(List.of(Step.TRANSACTION_OWNER, Step.HANG_DETECTION)),
 
-    /** The creation of a bean before its child moves to this member. */
-    PREWARMING(List.of(Step.HANG_DETECTION)),
+    /** The wait for {@code readyToMove}. */
+    MOVE_CHECK(List.of(Step.TRANSACTION_OWNER)),
+
+    /**
+     * The creation of a bean before its child moves to this member, or its destruction if
+     * it is not used.
+     */
+    PREWARMING(List.of(Step.TRANSACTION_OWNER, Step.HANG_DETECTION)),
 
     /**
      * A poll of a {@code ChildSource}, which has no {@link CodeOwner}. The thread that

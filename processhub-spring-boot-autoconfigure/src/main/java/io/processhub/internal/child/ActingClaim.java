@@ -11,6 +11,9 @@ import io.processhub.ChildStateException;
 import io.processhub.Claim;
 import io.processhub.Handover;
 import io.processhub.Role;
+import io.processhub.internal.chain.CodeOwner;
+import io.processhub.internal.chain.Execution;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.handover.AlarmBinding;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.logging.EscapingLogger;
@@ -296,7 +299,9 @@ public final class ActingClaim {
     }
 
     private void promote(Claim claim) {
-        try {
+        CodeOwner owner = new CodeOwner(this.spec.key(), this.spec.type(), this.host.monitor(), null,
+                this.host.transactionOwner(this.executionState::holdsClaim));
+        try (Execution _ = new Execution(Kind.ROLE_CHANGE, owner, "its promotion to the active replica").begin()) {
             synchronized (this.lock) {
                 if (isLatest(claim)) {
                     loadAndPromote(claim);

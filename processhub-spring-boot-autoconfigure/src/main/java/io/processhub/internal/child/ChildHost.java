@@ -3,6 +3,7 @@ package io.processhub.internal.child;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -18,7 +19,10 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.type.ChildTypes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The collaborators that the children on a member share. All of them are thread-safe.
@@ -98,6 +102,12 @@ public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers t
      */
     public record Supervisor(Consumer<CoordinatorInput> signals, LeaseDeadline lease, Deletions deletions,
             Function<String, RunningWork> work) {
+    }
+
+    /** Return the owner of a child's transactions, or {@code null} without a database. */
+    @Nullable TransactionOwner transactionOwner(BooleanSupplier holdsClaim) {
+        TransactionalStore database = checkpoints().store().database();
+        return (database != null) ? new TransactionOwner(database, holdsClaim) : null;
     }
 
 }

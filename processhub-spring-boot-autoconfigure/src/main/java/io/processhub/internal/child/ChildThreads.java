@@ -87,7 +87,7 @@ public final class ChildThreads {
 
     /** Create a child's bean in advance of its migration to this member. */
     public void prepare(Effect.PrepareChild prepare) {
-        this.prewarmedBeans.prepare(prepare.spec());
+        this.prewarmedBeans.prepare(prepare.spec(), this.host.checkpoints().store().database());
     }
 
     /** Destroy the prepared bean of a child whose migration was canceled. */

@@ -47,7 +47,6 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
-import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.Attempts;
 import io.processhub.internal.transaction.StateBinding;
@@ -216,12 +215,11 @@ public final class Incarnation implements TimedChild, MailboxOwner {
 
     @Override
     public @Nullable TransactionOwner transactionOwner() {
-        TransactionalStore database = this.host.checkpoints().store().database();
-        return (database != null) ? new TransactionOwner(database, this.executionState::holdsClaim) : null;
+        return this.host.transactionOwner(this.executionState::holdsClaim);
     }
 
     /** Enter the chain for code that does not pass through the mailbox. */
-    private Execution enter(Kind kind, String operation) {
+    Execution enter(Kind kind, String operation) {
         return new Execution(kind, new CodeOwner(key(), type(), this.host.monitor(), this.main, transactionOwner()),
                 operation)
             .begin();

@@ -1,6 +1,8 @@
 package io.processhub.internal.child;
 
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.chain.Execution;
+import io.processhub.internal.chain.Kind;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.handover.StatefulBean;
 import io.processhub.internal.logging.EscapingLogger;
@@ -51,7 +53,7 @@ public final class MigrationPause {
     }
 
     private void checkAndPause(StatefulBean bean, Effect.FreezeChild freeze, Runnable frozen) {
-        try {
+        try (Execution _ = this.incarnation.enter(Kind.MOVE_CHECK, "readyToMove")) {
             String objection = freeze.forced() ? null : bean.notReadyReason();
             if (objection != null) {
                 reject(freeze, true, objection);

@@ -20,6 +20,8 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateCodec;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,12 @@ public final class PrewarmedBeans {
         this.signals = signals;
     }
 
-    private record Preparation(ChildSpec spec, CompletableFuture<PreparedBean> bean) {
+    private record Preparation(ChildSpec spec, CodeOwner owner, CompletableFuture<PreparedBean> bean) {
+
+        Execution enter(String operation) {
+            return new Execution(Kind.PREWARMING, this.owner, operation).begin();
+        }
+
     }
 
     /**
@@ -73,8 +80,12 @@ public final class PrewarmedBeans {
      * Create a bean in the background, destroying any that was prepared for the same
      * child.
      */
-    void prepare(ChildSpec spec) {
-        Preparation preparation = new Preparation(spec, new CompletableFuture<>());
+    void prepare(ChildSpec spec, @Nullable TransactionalStore database) {
+        // The child has no claim yet, so its transactions may last as long as this
+        // member.
+        CodeOwner owner = new CodeOwner(spec.key(), spec.type(), this.monitor, null,
+                (database != null) ? new TransactionOwner(database, () -> !this.closed) : null);
+        Preparation preparation = new Preparation(spec, owner, new CompletableFuture<>());
         discard(this.preparations.put(spec.key(), preparation));
         Threads.virtual("processhub-prepare-" + LogText.inLine(spec.key())).start(() -> build(preparation));
         if (this.closed) {
@@ -84,8 +95,7 @@ public final class PrewarmedBeans {
 
     private void build(Preparation preparation) {
         ChildKey key = preparation.spec().key();
-        CodeOwner owner = new CodeOwner(key, preparation.spec().type(), this.monitor, null, null);
-        try (Execution _ = new Execution(Kind.PREWARMING, owner, "the creation of its bean before a move").begin()) {
+        try (Execution _ = preparation.enter("the creation of its bean before a move")) {
             ChildSpec customized = this.types.customize(preparation.spec());
             ChildTypes.Instance instance = this.types.create(customized);
             // Introspect the class now, while the child still runs on its previous
@@ -153,7 +163,11 @@ public final class PrewarmedBeans {
         if (preparation != null) {
             preparation.bean()
                 .thenAccept((bean) -> Threads.virtual("processhub-discard-" + LogText.inLine(preparation.spec().key()))
-                    .start(() -> destroy(preparation.spec().key(), bean.instance())));
+                    .start(() -> {
+                        try (Execution _ = preparation.enter("its destroy methods")) {
+                            destroy(preparation.spec().key(), bean.instance());
+                        }
+                    }));
         }
     }
 

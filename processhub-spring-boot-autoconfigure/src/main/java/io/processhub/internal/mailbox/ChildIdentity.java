@@ -85,13 +85,14 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
     }
 
     /**
-     * Wrap a task for a helper thread, so that it has the identity of the current thread.
-     * It receives no other part of the context, because it may outlast the current unit.
+     * Wrap a task for a helper thread, so that it has the identity and the transaction
+     * owner of the current thread. It receives no other part of the context, because it
+     * may outlast the current unit.
      */
     public static Runnable delegate(Runnable task) {
-        ChildIdentity waiting = current();
+        ThreadContext waiting = ThreadContext.current();
         return () -> {
-            ThreadContext.current().withIdentity(waiting).bind();
+            ThreadContext.current().withIdentity(waiting.identity()).withOwner(waiting.owner()).bind();
             task.run();
         };
     }

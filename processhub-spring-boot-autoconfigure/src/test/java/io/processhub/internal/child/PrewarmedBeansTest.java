@@ -40,7 +40,7 @@ class PrewarmedBeansTest {
 
     @Test
     void prewarmedBeanCanBeTakenOnce() throws Exception {
-        this.beans.prepare(SPEC);
+        this.beans.prepare(SPEC, null);
         assertThat(awaitPrepared()).isEqualTo(new CoordinatorInput.ChildPrepared(SPEC.key(), null));
         assertThat(this.workers.built()).isEqualTo(1);
         assertThat(this.beans.take(SPEC)).isNotNull();
@@ -53,7 +53,7 @@ class PrewarmedBeansTest {
         CompletableFuture<Void> ready = new CompletableFuture<>();
         this.workers.slowToBuild("slow", ready);
         ChildSpec slow = ChildSpec.of("a", "slow", null);
-        this.beans.prepare(slow);
+        this.beans.prepare(slow, null);
         FutureTask<Object> taken = new FutureTask<>(() -> this.beans.take(slow));
         Thread.startVirtualThread(taken);
         assertThat(taken).isNotDone();
@@ -63,7 +63,7 @@ class PrewarmedBeansTest {
 
     @Test
     void discardedBeanIsDestroyed() throws Exception {
-        this.beans.prepare(SPEC);
+        this.beans.prepare(SPEC, null);
         awaitPrepared();
         this.beans.discard(SPEC.key());
         await().until(() -> this.workers.destroyed() == 1);
@@ -73,15 +73,15 @@ class PrewarmedBeansTest {
 
     @Test
     void aBeanThatWasBuiltForOtherArgumentsIsDestroyed() throws Exception {
-        this.beans.prepare(SPEC);
+        this.beans.prepare(SPEC, null);
         assertThat(this.beans.take(SPEC.tag("other"))).isNull();
         await().until(() -> this.workers.destroyed() == 1);
     }
 
     @Test
     void replacedBeanIsDestroyed() throws Exception {
-        this.beans.prepare(SPEC);
-        this.beans.prepare(SPEC);
+        this.beans.prepare(SPEC, null);
+        this.beans.prepare(SPEC, null);
         await().until(() -> this.workers.destroyed() == 1);
         assertThat(this.beans.take(SPEC)).isNotNull();
         assertThat(this.workers.built()).isEqualTo(2);
@@ -90,18 +90,18 @@ class PrewarmedBeansTest {
     @Test
     void creationFailureIsReported() throws Exception {
         ChildSpec unknown = ChildSpec.of("a", "unknown", null);
-        this.beans.prepare(unknown);
+        this.beans.prepare(unknown, null);
         assertThat(awaitPrepared().failure()).contains("UnknownTypeException");
         assertThat(this.beans.take(unknown)).isNull();
     }
 
     @Test
     void beansAreDestroyedOnAndAfterClose() throws Exception {
-        this.beans.prepare(SPEC);
+        this.beans.prepare(SPEC, null);
         awaitPrepared();
         this.beans.close();
         await().until(() -> this.workers.destroyed() == 1);
-        this.beans.prepare(SPEC);
+        this.beans.prepare(SPEC, null);
         await().until(() -> this.workers.destroyed() == 2);
     }
 

@@ -16,6 +16,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildLifecycle;
 import io.processhub.ChildProcess;
 import io.processhub.ChildSpec;
+import io.processhub.Handover;
 import io.processhub.HubProcess;
 import io.processhub.HubScheduled;
 import io.processhub.MessageReceiver;
@@ -26,9 +27,11 @@ import io.processhub.support.Counters;
 import io.processhub.support.DatabaseEndpoint;
 import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
+import io.processhub.test.TestMember;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.event.EventListener;
@@ -39,6 +42,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -69,6 +73,50 @@ class UserCodeProtectionClusterTest {
     @Test
     void soDoesALockOnMariaDb() throws Exception {
         checkLocks(TestDatabase.mariaDb());
+    }
+
+    @Test
+    void callbacksOfAMoveHaveTheIdleTimeout() {
+        try (TestDatabase server = TestDatabase.postgres();
+                AccountCluster cluster = new AccountCluster(server.url(), List.of(MovingApplication.class),
+                        "processhub.migration.strategy=hot-swap", "processhub.migration.hot-swap.handover=true",
+                        "processhub.migration.hot-swap.handover-data-wait=1m")) {
+            String id = cluster.start("moving", null).id();
+            List<TestMember> members = cluster.kit().members();
+            TestMember other = members.get(1 - members.indexOf(cluster.kit().awaitRunning(id)));
+            cluster.hub().ask(id, "ready?", String.class).join();
+            cluster.hub().move(id, other.hub().localMember().id()).join();
+            assertIdleTimeouts(server, "constructor", "readyToMove", "exportState", "importState");
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void soDoesAPromotion() {
+        try (TestDatabase server = TestDatabase.postgres();
+                AccountCluster cluster = new AccountCluster(server.url(), List.of(MovingApplication.class),
+                        "processhub.redundancy.strategy=replication",
+                        "processhub.redundancy.replication.model=active-passive")) {
+            String active = cluster.hub().ask(cluster.start("moving", null).id(), "ready?", String.class).join();
+            await().until(() -> callbacks(server, "child like 'constructor%'").size() >= 2);
+            cluster.kit()
+                .members()
+                .stream()
+                .filter((member) -> member.hub().localMember().id().value().equals(active))
+                .toList()
+                .forEach(cluster.kit()::kill);
+            assertIdleTimeouts(server, "importState");
+        }
+    }
+
+    private static void assertIdleTimeouts(TestDatabase server, String... callbacks) {
+        await().untilAsserted(() -> assertThat(callbacks(server, "true")).contains(callbacks));
+        assertThat(callbacks(server, "amount = 0")).as("callbacks without an idle timeout").isEmpty();
+    }
+
+    private static List<String> callbacks(TestDatabase server, String condition) {
+        return server.jdbc()
+            .queryForList("select split_part(child, ' ', 1) from ledger where " + condition, String.class);
     }
 
     private void checkLocks(TestDatabase server) throws Exception {
@@ -268,6 +316,51 @@ class UserCodeProtectionClusterTest {
         public void run(ChildContext<Void> child) {
             var _ = this.partner.lockAndWait("run");
         }
+
+    }
+
+    /** Records the idle timeout of a transaction in each callback. */
+    @HubProcess("moving")
+    record MovingChild(ChildContext<Void> child,
+            Accounts.Env env) implements MessageReceiver<String>, Handover<String> {
+
+        MovingChild {
+            record(env, "constructor");
+        }
+
+        private static boolean record(Accounts.Env env, String callback) {
+            return new TransactionTemplate(env.manager()).execute((_) -> env.jdbc()
+                .update("insert into ledger select concat(?, ' ', gen_random_uuid()), setting::bigint from pg_settings"
+                        + " where name = 'idle_in_transaction_session_timeout'", callback) == 1);
+        }
+
+        @Override
+        public String receive(String message) {
+            this.child.saveAndWait(message);
+            return this.child.member().value();
+        }
+
+        @Override
+        public boolean readyToMove() {
+            return record(this.env, "readyToMove");
+        }
+
+        @Override
+        public String exportState() {
+            record(this.env, "exportState");
+            return "state";
+        }
+
+        @Override
+        public void importState(String state) {
+            record(this.env, "importState");
+        }
+
+    }
+
+    @EnableAutoConfiguration
+    @Import({ Accounts.Env.class, MovingChild.class })
+    static class MovingApplication {
 
     }
 
