@@ -44,10 +44,11 @@ public enum Kind {
     LIFECYCLE(List.of(Step.HANG_DETECTION)),
 
     /**
-     * A run of a {@code @HubScheduled} method. Within {@link #RUN}, and within a
+     * A run of a {@code @HubScheduled} method, on a thread of its own that has the
+     * identity and the transaction owner of {@link #RUN}. It is within a
      * {@code deferMove()} section that also covers the writes before and after the run.
      */
-    HUB_SCHEDULED(List.of(Step.HANG_DETECTION)),
+    HUB_SCHEDULED(List.of(Step.CONNECTION_RESERVE, Step.CARRIER_PROGRESS, Step.HANG_DETECTION)),
 
     /**
      * One invocation within {@link #HUB_SCHEDULED}, repeated if it gets no connection.

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 
-import io.processhub.internal.mailbox.ChildIdentity;
+import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.StateOwner;
 import io.processhub.internal.time.Time;
@@ -166,7 +166,7 @@ public final class ExecutionState implements StateOwner {
 
     @Override
     public Runnable delegate(Runnable task) {
-        return ChildIdentity.delegate(task);
+        return ThreadContext.delegate(task);
     }
 
     private boolean isLimited() {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.runtime.Threads;
 
 /**
  * Classifies what a thread is doing, based on its stack trace. An interrupt is safe only
@@ -38,7 +39,8 @@ enum ThreadActivity {
             "com.datastax.", "org.apache.kafka.clients.producer.", "reactor.core.publisher.Mono",
             ChildMailbox.class.getName());
 
-    static ThreadActivity of(Thread thread) {
+    static ThreadActivity of(Thread owner) {
+        Thread thread = Threads.workingFor(owner);
         StackTraceElement[] stack = thread.getStackTrace();
         boolean parked = stack.length > 0 && isParked(stack[0]);
         for (StackTraceElement frame : stack) {

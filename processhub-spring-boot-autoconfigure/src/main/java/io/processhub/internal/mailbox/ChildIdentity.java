@@ -84,19 +84,6 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
         return current() != null;
     }
 
-    /**
-     * Wrap a task for a helper thread, so that it has the identity and the transaction
-     * owner of the current thread. It receives no other part of the context, because it
-     * may outlast the current unit.
-     */
-    public static Runnable delegate(Runnable task) {
-        ThreadContext waiting = ThreadContext.current();
-        return () -> {
-            ThreadContext.current().withIdentity(waiting.identity()).withOwner(waiting.owner()).bind();
-            task.run();
-        };
-    }
-
     ChildKey key() {
         return this.key;
     }

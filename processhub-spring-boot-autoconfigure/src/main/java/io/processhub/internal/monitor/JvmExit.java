@@ -3,6 +3,8 @@ package io.processhub.internal.monitor;
 import java.util.Arrays;
 import java.util.Set;
 
+import io.processhub.internal.runtime.Threads;
+
 /**
  * Detects a thread that is exiting the JVM or closing the application. Such a thread
  * waits for the shutdown to complete, so the shutdown must not wait for that thread.
@@ -18,7 +20,7 @@ public final class JvmExit {
     }
 
     public static boolean isCalledBy(Thread thread) {
-        return Arrays.stream(thread.getStackTrace()).anyMatch(JvmExit::isEnd);
+        return Arrays.stream(Threads.workingFor(thread).getStackTrace()).anyMatch(JvmExit::isEnd);
     }
 
     private static boolean isEnd(StackTraceElement frame) {

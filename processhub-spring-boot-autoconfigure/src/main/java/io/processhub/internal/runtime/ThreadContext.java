@@ -37,6 +37,19 @@ public record ThreadContext(@Nullable Identity identity, @Nullable Owner owner, 
         CURRENT.set(empty ? null : this);
     }
 
+    /**
+     * Wrap a task for a helper thread, so that it has the identity and the transaction
+     * owner of the current thread. It receives no other part of the context, because it
+     * may outlast the current unit.
+     */
+    public static Runnable delegate(Runnable task) {
+        ThreadContext waiting = current();
+        return () -> {
+            current().withIdentity(waiting.identity()).withOwner(waiting.owner()).bind();
+            task.run();
+        };
+    }
+
     public ThreadContext withIdentity(@Nullable Identity next) {
         return new ThreadContext(next, this.owner, this.transactions, this.background, this.requester, this.timeout);
     }

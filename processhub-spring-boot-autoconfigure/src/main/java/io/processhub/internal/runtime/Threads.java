@@ -1,6 +1,8 @@
 package io.processhub.internal.runtime;
 
 import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.stream.Collectors;
 
@@ -10,6 +12,9 @@ import java.util.stream.Collectors;
  * context must not leak into them.
  */
 public final class Threads implements ThreadFactory {
+
+    /** The thread for which each thread waits in {@link #runAndWait}. */
+    private static final Map<Thread, Thread> DELEGATES = new ConcurrentHashMap<>();
 
     private final String name;
 
@@ -47,9 +52,34 @@ public final class Threads implements ThreadFactory {
         return thread;
     }
 
+    /**
+     * Run a task on a new thread in place of the current one, so that it leaves no
+     * thread-local values. The task receives the current thread's interrupts.
+     */
+    public void runAndWait(Runnable task) {
+        Thread delegate = start(task);
+        DELEGATES.put(Thread.currentThread(), delegate);
+        while (delegate.isAlive()) {
+            try {
+                delegate.join();
+            }
+            catch (InterruptedException ex) {
+                delegate.interrupt();
+            }
+        }
+        DELEGATES.remove(Thread.currentThread());
+    }
+
+    /** Return the thread that does a thread's work, which is usually that thread. */
+    public static Thread workingFor(Thread thread) {
+        return DELEGATES.getOrDefault(thread, thread);
+    }
+
     /** Format the current stack trace of a thread. */
     public static String stack(Thread thread) {
-        return Arrays.stream(thread.getStackTrace()).map((frame) -> "\tat " + frame).collect(Collectors.joining("\n"));
+        return Arrays.stream(workingFor(thread).getStackTrace())
+            .map((frame) -> "\tat " + frame)
+            .collect(Collectors.joining("\n"));
     }
 
 }

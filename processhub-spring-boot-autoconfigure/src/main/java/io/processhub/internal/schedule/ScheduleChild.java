@@ -18,6 +18,8 @@ import io.processhub.internal.chain.Execution;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.runtime.ThreadContext;
+import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.schedule.ScheduleState.Outcome;
 import io.processhub.internal.schedule.ScheduleState.Run;
 import io.processhub.internal.time.Time;
@@ -180,14 +182,8 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         long begin = Time.nanos();
         String error = null;
         CurrentRun current = new CurrentRun(this.schedule.name(), run.scheduledTime(), child, new AtomicBoolean());
-        try (Execution _ = this.stats.begin(run)) {
-            RunAttempt.Result result;
-            do {
-                result = new RunAttempt(this.schedule, this.stats.codeOwner()).invoke(this.beans, current,
-                        child::isActive);
-            }
-            while (result == RunAttempt.Result.DEFERRED);
-            if (result == RunAttempt.Result.NOT_BEGUN) {
+        try {
+            if (invokeOnNewThread(run, current) == RunAttempt.Result.NOT_BEGUN) {
                 return false;
             }
             if (current.stopped().get()) {
@@ -209,8 +205,8 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
             error = text.substring(0, Math.min(text.length(), MAX_ERROR_LENGTH));
         }
         finally {
-            // A stop is also visible through isActive(), and an interrupt that the method
-            // left behind must not end the child.
+            // A stop is also visible through isActive(), and must not fail the next
+            // write.
             Thread.interrupted();
             this.stats.ended();
         }
@@ -220,6 +216,28 @@ public final class ScheduleChild implements ChildProcess<Void>, Handover<Schedul
         this.unconfirmed.set(new UnconfirmedRun(run, ended, null));
         save(child, ended);
         return true;
+    }
+
+    /** A run must not see the thread-local values that an earlier one has left. */
+    private RunAttempt.Result invokeOnNewThread(Run run, CurrentRun current) throws Throwable {
+        AtomicReference<RunAttempt.Result> result = new AtomicReference<>(RunAttempt.Result.DEFERRED);
+        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+        Threads.virtual(Thread.currentThread().getName() + "/run").runAndWait(ThreadContext.delegate(() -> {
+            try (Execution _ = this.stats.begin(run)) {
+                while (result.get() == RunAttempt.Result.DEFERRED) {
+                    result.set(new RunAttempt(this.schedule, this.stats.codeOwner()).invoke(this.beans, current,
+                            current.child()::isActive));
+                }
+            }
+            catch (Throwable ex) {
+                failure.set(ex);
+            }
+        }));
+        Throwable thrown = failure.get();
+        if (thrown != null) {
+            throw thrown;
+        }
+        return result.get();
     }
 
     /** Return the stored state, or null if the first write is still pending. */

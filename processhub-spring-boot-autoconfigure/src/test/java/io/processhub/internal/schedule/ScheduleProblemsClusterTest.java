@@ -2,6 +2,8 @@ package io.processhub.internal.schedule;
 
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 
 import io.processhub.HubScheduled;
@@ -81,6 +83,21 @@ class ScheduleProblemsClusterTest {
         };
         jobs.clock.advance(Duration.ofMinutes(1));
         await().until(() -> problems().isEmpty());
+    }
+
+    @Test
+    void aRunDoesNotSeeTheThreadLocalsOfAFailedOne() {
+        ThreadLocal<String> tenant = new InheritableThreadLocal<>();
+        List<String> seen = new CopyOnWriteArrayList<>();
+        jobs.body = (_) -> {
+            seen.add(String.valueOf(tenant.get()));
+            tenant.set("acme");
+            throw new IllegalStateException("before the cleanup");
+        };
+        jobs.clock.advance(Duration.ofMinutes(2));
+        Jobs.awaitNext(this.member.hub(), "job", "12:03");
+
+        assertThat(seen).containsExactly("null", "null");
     }
 
     @Test
