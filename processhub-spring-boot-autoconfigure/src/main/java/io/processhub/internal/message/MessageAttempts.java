@@ -55,6 +55,10 @@ final class MessageAttempts {
 
     private static final Duration MAX_TYPE_DELAY = Duration.ofMinutes(1);
 
+    /** The headers that identify a trace in the W3C and B3 formats, without baggage. */
+    private static final Set<String> TRACE_HEADERS = Set.of("traceparent", "tracestate", "b3", "X-B3-TraceId",
+            "X-B3-SpanId", "X-B3-ParentSpanId", "X-B3-Sampled", "X-B3-Flags");
+
     private final MessageDelivery delivery;
 
     private final MessageSettings settings;
@@ -106,6 +110,18 @@ final class MessageAttempts {
             }
         }
         return page.size() == Inboxes.SMALL_PAGE;
+    }
+
+    /**
+     * A delayed message starts a new trace, as an alarm does. A child that polls by
+     * sending itself the next message would otherwise never end its trace.
+     */
+    private static Map<String, String> contextOf(StoredMessage message) {
+        Map<String, String> context = MessageEncoder.contextOf(message);
+        if (message.dueAt() != 0) {
+            context.keySet().removeAll(TRACE_HEADERS);
+        }
+        return context;
     }
 
     Attempted execute(ChildMailbox mailbox, StoredMessage message, long readAt, Turn turn) {
@@ -219,8 +235,8 @@ final class MessageAttempts {
             this.message = message;
             this.turn = turn;
             this.readAt = readAt;
-            this.attempt = MessageAttempt.of(message.runningCopy(), MessageAttempts.this.json,
-                    MessageEncoder.contextOf(message), MessageAttempts.this.delivery, this::begin,
+            this.attempt = MessageAttempt.of(message.runningCopy(), MessageAttempts.this.json, contextOf(message),
+                    MessageAttempts.this.delivery, this::begin,
                     MessageAttempts.this.settings.timeoutOf(MessageAttempts.this.inboxes.typeOf(message.receiver())));
         }
 

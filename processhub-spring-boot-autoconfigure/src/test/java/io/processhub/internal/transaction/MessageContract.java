@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.MDC;
 
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.annotation.Propagation;
@@ -277,6 +279,25 @@ abstract class MessageContract {
         thread.join().interrupt();
         await().until(() -> this.cluster.jdbc().queryForList(running, sleep).isEmpty());
         drain(this.receiver);
+    }
+
+    @Test
+    void onlyADelayedMessageStartsANewTrace() throws Refused {
+        Map<String, Map<String, String>> logged = new ConcurrentHashMap<>();
+        this.sender.call().plain(script((a) -> {
+            MDC.put("tenant", "acme");
+            logged.put("sender", MDC.getCopyOfContextMap());
+            a.hub().send(this.sender.message((_) -> logged.put("prompt", MDC.getCopyOfContextMap())));
+            a.hub()
+                .send(this.sender.message((_) -> logged.put("delayed", MDC.getCopyOfContextMap()))
+                    .after(Duration.ofSeconds(1)));
+        }));
+        drain(this.sender);
+        String trace = logged.get("sender").get("traceId");
+        assertThat(logged.get("prompt")).containsEntry("traceId", trace);
+        assertThat(logged.get("delayed")).containsEntry("tenant", "acme")
+            .containsKey("traceId")
+            .doesNotContainEntry("traceId", trace);
     }
 
     @Test
