@@ -179,6 +179,7 @@
                 <include>io/processhub/support/MariaDbServer.java</include>
                 <include>io/processhub/support/MySqlServer.java</include>
                 <include>io/processhub/support/NetworkDelay.java</include>
+                <include>io/processhub/support/Outlasting.java</include>
                 <include>io/processhub/support/PostgresServer.java</include>
                 <include>io/processhub/support/Prerequisites.java</include>
                 <include>io/processhub/support/PreviousRelease.java</include>

@@ -20,6 +20,7 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.ScheduledRun;
 import io.processhub.State;
 import io.processhub.generated.Journal.Kind;
+import io.processhub.support.Outlasting;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -62,6 +63,9 @@ final class Children {
 
         /** Postpone the first attempt, after a change that must be rolled back. */
         void postpone(Work work, long millis, int extent);
+
+        /** Postpone the first attempt, after a transaction of the method's own. */
+        void commitAndPostpone(Work work, long millis);
 
         /** Send the work, of which only the first gets the name. */
         void forward(String receiver, List<Work> works, @Nullable String name);
@@ -127,6 +131,19 @@ final class Children {
                 journal.add(Kind.POSTPONED, work.id(), extent);
                 throw new MessagePostponedException(Duration.ofMillis(millis),
                         MessagePostponedException.Extent.values()[extent]);
+            }
+            perform(work);
+        }
+
+        @Override
+        public void commitAndPostpone(Work work, long millis) {
+            Worker worker = this.parts.worker();
+            if (worker.journal().find(Kind.POSTPONED, work.id()).isEmpty()) {
+                worker.transactions()
+                    .executeWithoutResult(
+                            (_) -> worker.jdbc().update("insert into effects values (?)", work.id() + "/0"));
+                worker.journal().add(Kind.POSTPONED, work.id(), "after a commit");
+                throw new MessagePostponedException(Duration.ofMillis(millis));
             }
             perform(work);
         }
@@ -229,6 +246,33 @@ final class Children {
                 throw new IllegalStateException(Work.FAILURE);
             }
             this.worker.perform(work, "hanging", change);
+        }
+
+    }
+
+    public interface OutlastingApi {
+
+        void outlast(Work work, Outlasting way);
+
+    }
+
+    @HubEntity(value = "outlasting", idleTimeout = "${test.idle-timeout}")
+    static class OutlastingReceiver implements OutlastingApi {
+
+        private final State<History> state;
+
+        private final Worker worker;
+
+        OutlastingReceiver(State<History> state, Worker worker) {
+            this.state = state;
+            this.worker = worker;
+        }
+
+        @Override
+        @Transactional
+        public void outlast(Work work, Outlasting way) {
+            this.worker.perform(work, "outlasting", () -> this.state.set(this.state.orElse(History.NONE).with(work)));
+            way.awaitInterrupt();
         }
 
     }

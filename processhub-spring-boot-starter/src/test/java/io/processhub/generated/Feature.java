@@ -2,6 +2,7 @@ package io.processhub.generated;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,6 +15,7 @@ import io.processhub.generated.Journal.Kind;
 import io.processhub.generated.Plan.Access;
 import io.processhub.generated.Plan.Behavior;
 import io.processhub.generated.Plan.Setting;
+import io.processhub.support.Outlasting;
 import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -296,6 +298,36 @@ enum Feature {
         client.audit().add(work);
         client.request((hub, _) -> hub.send(Children.HangingApi.class, target.id(), (hanging) -> hanging.hang(work)));
         client.awaitCommit(work, Instant.EPOCH);
+    }),
+
+    /** Every attempt returns after its timeout. Any two rounds include each way. */
+    OUTLASTING_MESSAGES((client, target) -> {
+        List<Work> works = new ArrayList<>();
+        for (int i = client.rounds() % 2; i < Outlasting.values().length; i += 2) {
+            Outlasting way = Outlasting.values()[i];
+            Work work = new Work(client.work().id() + way, target.access(), Behavior.INSTANT, 0);
+            works.add(work);
+            client.audit().add(work);
+            client.request((hub, _) -> hub.send(Children.OutlastingApi.class, target.id() + "-" + way,
+                    (receiver) -> receiver.outlast(work, way)));
+        }
+        works.forEach((work) -> client.awaitCommit(work, Instant.EPOCH));
+    }),
+
+    /** The sender's next message waits for one that is postponed after a commit. */
+    POSTPONED_AFTER_COMMITS((client, target) -> {
+        Work work = new Work(client.work().id() + "postponed", Access.NO_TRANSACTION, Behavior.INSTANT, 0);
+        Work next = client.work();
+        long millis = client.random(1000);
+        boolean named = client.random(2) == 0;
+        client.audit().add(work);
+        client.request(Client.run((hub) -> {
+            HubMessage message = HubMessage.toEntity(target.api(), target.id(),
+                    (account) -> account.commitAndPostpone(work, millis));
+            hub.send(named ? message.named(work.id()) : message);
+            hub.send(target.message(next));
+        }));
+        client.awaitCommitsInOrder(List.of(work, next), target);
     });
 
     static final int MESSAGE_LIMIT = 2;

@@ -137,6 +137,10 @@ final class Run implements AutoCloseable {
         }
         properties.add("processhub.messages.receivers.hanging.timeout="
                 + this.plan.latency().multipliedBy(ROUND_TRIPS_PER_TURN).plusSeconds(1).toMillis() + "ms");
+        // This timeout must not interrupt the method's statements, even on a busy
+        // machine.
+        properties.add("processhub.messages.receivers.outlasting.timeout="
+                + this.plan.latency().multipliedBy(2L * ROUND_TRIPS_PER_TURN).plusSeconds(3).toMillis() + "ms");
         if (this.plan.has(Crowd.MANY_GROUPS)) {
             properties.addAll(List.of("processhub.messages.receivers.grouped.max-concurrent=20",
                     "processhub.messages.receivers.grouped.max-concurrent-per-group=1"));
@@ -209,6 +213,11 @@ final class Run implements AutoCloseable {
         List<Feature> features = this.plan.all(Feature.class);
         Feature waiting = features.get(this.random.nextInt(features.size()));
         for (Feature feature : features) {
+            // More of these would use up their timeouts while they wait for a connection.
+            if (feature == Feature.OUTLASTING_MESSAGES && (target.access() != this.plan.all(Access.class).getLast()
+                    || target.behavior() != this.plan.all(Behavior.class).getFirst())) {
+                continue;
+            }
             boolean waitsLong = feature == waiting && this.plan.has(Setting.LONG_WAITS);
             loops.add(start(new Client(this, feature + "-" + target.id(), target, waitsLong), feature.script, false));
         }
