@@ -25,6 +25,9 @@ public class Execution implements AutoCloseable {
 
     private final Deque<Runnable> exits = new ArrayDeque<>(5);
 
+    /** The number of exits that the steps before {@link Step#COMMIT} have registered. */
+    private int outerExits;
+
     private boolean skipped;
 
     private @Nullable BackgroundScope background;
@@ -56,6 +59,9 @@ public class Execution implements AutoCloseable {
     /** Enter the steps, and return {@code false} if one of them has skipped the code. */
     protected final boolean enterSteps() {
         for (Step step : this.kind.steps()) {
+            if (step == Step.COMMIT) {
+                this.outerExits = this.exits.size();
+            }
             step.enter(this);
             if (this.skipped) {
                 return false;
@@ -67,13 +73,23 @@ public class Execution implements AutoCloseable {
     /** Leave the steps in reverse order, even if some of them throw. */
     @Override
     public final void close() {
-        Runnable exit = this.exits.poll();
-        if (exit != null) {
+        leaveUntil(0);
+    }
+
+    /**
+     * Leave the steps that follow {@link Step#COMMIT}, which do not apply to the commit.
+     */
+    protected final void leaveInnerSteps() {
+        leaveUntil(this.outerExits);
+    }
+
+    private void leaveUntil(int remainingExits) {
+        if (this.exits.size() > remainingExits) {
             try {
-                exit.run();
+                this.exits.pop().run();
             }
             finally {
-                close();
+                leaveUntil(remainingExits);
             }
         }
     }
@@ -98,8 +114,20 @@ public class Execution implements AutoCloseable {
         return this.operation;
     }
 
-    final Step.Queued queued() {
-        return (Step.Queued) this;
+    /** Enter {@link Step#RUNNING_WORK}, which does nothing outside a mailbox. */
+    protected void trackWork() {
+    }
+
+    /** Enter {@link Step#READINESS}, which does nothing outside a mailbox. */
+    protected void awaitReadiness() {
+    }
+
+    /** Enter {@link Step#OBSERVATION}, which does nothing outside a mailbox. */
+    protected void observe() {
+    }
+
+    /** Enter {@link Step#COMMIT}, which does nothing outside a mailbox. */
+    protected void beginUnit() {
     }
 
     /** Begin the watch of {@link Step#HANG_DETECTION}. */

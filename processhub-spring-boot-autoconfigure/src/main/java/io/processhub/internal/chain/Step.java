@@ -17,7 +17,7 @@ public enum Step {
      * Makes a move wait for the code. The mailbox begins and ends the work around the
      * whole thread, because a move can hold the work back.
      */
-    RUNNING_WORK((execution) -> execution.queued().trackWork()),
+    RUNNING_WORK(Execution::trackWork),
 
     /** Lets the database release the thread's locks if its member stops responding. */
     TRANSACTION_OWNER((execution) -> ThreadContext.current().withOwner(execution.owner().transactions()).bind()),
@@ -38,7 +38,7 @@ public enum Step {
      * Waits until the child is ready. Skips the code if the child is no longer active, or
      * the caller has timed out.
      */
-    READINESS((execution) -> execution.queued().awaitReadiness()),
+    READINESS(Execution::awaitReadiness),
 
     /**
      * Reports code that does not return. In a mailbox, it also applies
@@ -50,11 +50,12 @@ public enum Step {
      * Restores the sender's MDC and other propagated values, and records meters and a
      * span.
      */
-    OBSERVATION((execution) -> execution.queued().observe()),
+    OBSERVATION(Execution::observe),
 
     /**
      * Begins the unit of work, unless an idempotency key or a withdrawn message makes the
-     * code unnecessary. On exit, it commits the unit or drops its changes, and replies.
+     * code unnecessary. After the later steps have been left,
+     * {@code MailboxExecution.run} commits the unit or drops its changes, and replies.
      * <p>
      * A {@code @Transactional} method commits earlier, because Spring's advice is part of
      * the bean's proxy and therefore runs inside the last step. The hub joins that
@@ -65,7 +66,7 @@ public enum Step {
      * follows when the future completes. {@code CallTransaction} is the rule for all
      * three cases.
      */
-    COMMIT((execution) -> execution.queued().beginUnit()),
+    COMMIT(Execution::beginUnit),
 
     /**
      * Interrupts code that exceeds its configured timeout. The commit step is exempt, and
@@ -99,23 +100,6 @@ public enum Step {
 
     private static void attachToPools(Execution execution) {
         execution.owner().monitor().settings().threadInitializer().run();
-    }
-
-    /** The steps that only an {@link Execution} in a mailbox can select. */
-    public interface Queued {
-
-        /** Enter {@link Step#RUNNING_WORK}. */
-        void trackWork();
-
-        /** Enter {@link Step#READINESS}. */
-        void awaitReadiness();
-
-        /** Enter {@link Step#OBSERVATION}. */
-        void observe();
-
-        /** Enter {@link Step#COMMIT}. */
-        void beginUnit();
-
     }
 
 }

@@ -29,7 +29,14 @@ final class CallExecution extends MailboxExecution {
 
     private boolean invoked;
 
-    private @Nullable Object reply;
+    private @Nullable Object returned;
+
+    private @Nullable CallOutcome outcome;
+
+    /**
+     * Remains {@code null} if the result is asynchronous, or the message is postponed.
+     */
+    private @Nullable CallResult result;
 
     CallExecution(Invocation call, Callee callee, CodeOwner owner, RunningWork.Piece piece) {
         super(call, callee, owner, piece);
@@ -37,7 +44,7 @@ final class CallExecution extends MailboxExecution {
     }
 
     @Override
-    public void beginUnit() {
+    protected void beginUnit() {
         ChildMethods methods = this.callee.methods();
         String method = this.call.method();
         if (this.call.command() == null) {
@@ -55,7 +62,8 @@ final class CallExecution extends MailboxExecution {
             skip();
             return;
         }
-        began(outcome.unit(), () -> commit(outcome));
+        this.outcome = outcome;
+        began(outcome.unit());
         if (this.target != null) {
             this.args = this.call.args().values(this.target.types());
             if (ChildMethods.isAsync(this.target.method())) {
@@ -69,7 +77,7 @@ final class CallExecution extends MailboxExecution {
     void invoke() throws Throwable {
         MailboxOwner child = this.callee.owner();
         switch (this.call.command()) {
-            case null -> this.reply = Objects.requireNonNull(this.target).call(this.callee.bean(), this.args);
+            case null -> this.returned = Objects.requireNonNull(this.target).call(this.callee.bean(), this.args);
             case DELETE -> unit().transaction().delete();
             case MERGE -> {
                 if (this.call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
@@ -86,8 +94,9 @@ final class CallExecution extends MailboxExecution {
         }
     }
 
-    /** Commit the unit or drop its changes, and reply. */
-    private void commit(CallOutcome outcome) {
+    @Override
+    void commit() {
+        CallOutcome outcome = Objects.requireNonNull(this.outcome);
         CompletionStage<?> stage = null;
         try {
             stage = (this.failure == null) ? prepareCommit() : null;
@@ -97,7 +106,7 @@ final class CallExecution extends MailboxExecution {
         }
         if (this.failure != null) {
             try {
-                fail(outcome, this.failure);
+                this.result = rollBack(outcome, this.failure);
             }
             finally {
                 Thread.interrupted();
@@ -110,7 +119,14 @@ final class CallExecution extends MailboxExecution {
         }
         else {
             unit().resultCompleted();
-            this.callee.owner().reply(this.call, outcome.returned(this.reply));
+            this.result = outcome.returned(this.returned);
+        }
+    }
+
+    @Override
+    void reply() {
+        if (this.result != null) {
+            this.callee.owner().reply(this.call, this.result);
         }
     }
 
@@ -118,7 +134,7 @@ final class CallExecution extends MailboxExecution {
      * Record the method's last changes, and return its result if that is asynchronous.
      */
     private @Nullable CompletionStage<?> prepareCommit() {
-        CompletionStage<?> stage = ReactiveReturnAdapter.future(this.reply, this.call.timeLeft());
+        CompletionStage<?> stage = ReactiveReturnAdapter.future(this.returned, this.call.timeLeft());
         unit().flush();
         if (this.call instanceof MessageAttempt && unit().attempts().wasSkipped()) {
             // The work may be running elsewhere, so it must be neither repeated nor
@@ -135,15 +151,15 @@ final class CallExecution extends MailboxExecution {
         return (this.call instanceof MessageAttempt attempt) ? attempt.timeout() : null;
     }
 
-    private void fail(CallOutcome outcome, Throwable failure) {
+    private @Nullable CallResult rollBack(CallOutcome outcome, Throwable failure) {
         unit().resultCompleted();
         if (this.call instanceof MessageAttempt attempt && postpone(attempt, outcome, failure)) {
-            return;
+            return null;
         }
         // The method may have converted the interrupt into a business exception.
         Throwable thrown = !hasTimedOut() ? failure
                 : new MessageTimeoutException(Objects.requireNonNull(timeout()), failure);
-        CallResult result = resultOf(outcome, thrown);
+        CallResult failed = resultOf(outcome, thrown);
         if (this.call instanceof MessageAttempt attempt) {
             if (this.callee.mailbox().isClosed() && this.callee.owner().work().isMoving()) {
                 // The interrupt of a move can surface as any exception.
@@ -156,7 +172,7 @@ final class CallExecution extends MailboxExecution {
                 attempt.end(MessageAttempt.Verdict.FAILED, FailureText.of(thrown));
             }
         }
-        this.call.reply(result);
+        return failed;
     }
 
     /** End the attempt if the method has postponed it, and return whether it has. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Runs one piece of a mailbox's work through the chain, on a thread of its own. */
-abstract sealed class MailboxExecution extends Execution implements Step.Queued permits CallExecution, TaskExecution {
+abstract sealed class MailboxExecution extends Execution permits CallExecution, TaskExecution {
 
     private static final Logger log = EscapingLogger.of(ChildMailbox.class);
 
@@ -41,26 +41,51 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
     /** Run the work and report its result. Never throws. */
     final void run() {
         try (this) {
-            try {
-                if (enterSteps()) {
-                    if (this.unit != null) {
-                        this.unit.runsIn(background());
-                    }
-                    NestedCoroutines.enter(this.callee.bean());
-                    onExit(NestedCoroutines::exit);
-                    invoke();
+            invokeWithinSteps();
+            if (this.unit != null) {
+                try {
+                    leaveInnerSteps();
+                    clearInterrupt();
+                    commit();
                 }
-            }
-            catch (Throwable ex) {
-                this.failure = ex;
-                // Once the unit has begun, the exit of its step reports the failure.
-                if (this.unit == null) {
-                    throw ex;
+                catch (Throwable ex) {
+                    abort(ex);
                 }
+                reply();
             }
         }
         catch (Throwable ex) {
             abort(ex);
+        }
+    }
+
+    /** Once the unit has begun, a failure is only recorded, for {@link #commit()}. */
+    private void invokeWithinSteps() throws Throwable {
+        try {
+            if (enterSteps()) {
+                if (this.unit != null) {
+                    this.unit.runsIn(background());
+                }
+                NestedCoroutines.enter(this.callee.bean());
+                onExit(NestedCoroutines::exit);
+                invoke();
+            }
+        }
+        catch (Throwable ex) {
+            this.failure = ex;
+            if (this.unit == null) {
+                throw ex;
+            }
+        }
+    }
+
+    /**
+     * An interrupt is meant for the code, and must not fail the hub's writes. Only failed
+     * work does not wait for the store while its child stops.
+     */
+    private void clearInterrupt() {
+        if (this.failure == null || !this.callee.mailbox().isClosed()) {
+            Thread.interrupted();
         }
     }
 
@@ -76,13 +101,19 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
     /** Invoke the application's code. */
     abstract void invoke() throws Throwable;
 
+    /** Commit the unit, or drop its changes if the work has failed. */
+    abstract void commit();
+
+    /** Report the outcome of {@link #commit()} to the source of the work. */
+    abstract void reply();
+
     @Override
-    public final void trackWork() {
+    protected final void trackWork() {
         this.piece.runsOn(Thread.currentThread());
     }
 
     @Override
-    public final void awaitReadiness() {
+    protected final void awaitReadiness() {
         if (!this.callee.mailbox().awaitReadiness(this.work)) {
             skip();
         }
@@ -94,30 +125,16 @@ abstract sealed class MailboxExecution extends Execution implements Step.Queued 
     }
 
     @Override
-    public final void observe() {
+    protected final void observe() {
         ChildObserver.EndCallback ending = this.callee.owner().observe(this.work);
         if (ending != null) {
             onExit(() -> ending.end(this.failure));
         }
     }
 
-    /** Record that the unit has begun, and how {@link Step#COMMIT} ends it. */
-    final void began(UnitOfWork begun, Runnable commit) {
+    /** Record that {@link Step#COMMIT} has begun the unit. */
+    final void began(UnitOfWork begun) {
         this.unit = begun;
-        onExit(() -> {
-            try {
-                // An interrupt is meant for the code, and must not fail the hub's writes.
-                // Only
-                // failed work does not wait for the store while its child stops.
-                if (this.failure == null || !this.callee.mailbox().isClosed()) {
-                    Thread.interrupted();
-                }
-                commit.run();
-            }
-            catch (Throwable ex) {
-                abort(ex);
-            }
-        });
     }
 
     final UnitOfWork unit() {

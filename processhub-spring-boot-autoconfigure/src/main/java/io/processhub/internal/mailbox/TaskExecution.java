@@ -14,19 +14,21 @@ final class TaskExecution extends MailboxExecution {
 
     private final LocalTask task;
 
+    /** Whether the task has not begun, because it got no connection. */
+    private boolean deferred;
+
     TaskExecution(LocalTask task, Callee callee, CodeOwner owner, RunningWork.Piece piece) {
         super(task, callee, owner, piece);
         this.task = task;
     }
 
     @Override
-    public void beginUnit() {
+    protected void beginUnit() {
         if (this.callee.queueBehindDeferred(this.task)) {
             skip();
             return;
         }
-        began(this.callee.owner().gate().child().begin(this.task.method(), this.callee.isConcurrent(), null),
-                this::commit);
+        began(this.callee.owner().gate().child().begin(this.task.method(), this.callee.isConcurrent(), null));
         if (!this.task.allowed().getAsBoolean()) {
             this.task.drop();
             skip();
@@ -39,10 +41,11 @@ final class TaskExecution extends MailboxExecution {
         this.task.action().accept(this.callee.bean());
     }
 
-    /** Commit the unit or drop its changes. Defer the task if it got no connection. */
-    private void commit() {
+    @Override
+    void commit() {
         Throwable thrown = flush();
         this.failure = thrown;
+        this.deferred = thrown != null && unit().wasDeferred(thrown);
         try {
             if (thrown == null) {
                 finish(unit());
@@ -59,14 +62,15 @@ final class TaskExecution extends MailboxExecution {
             CallFailures.log(this.task.child(), this.task.method(), ex);
             this.failure = ex;
         }
-        finally {
-            boolean begun = thrown == null || !unit().wasDeferred(thrown);
-            if (begun || this.task.isRetried()) {
-                this.task.executed().complete(begun);
-            }
-            else {
-                this.callee.deferredTasks().defer(this.task);
-            }
+    }
+
+    @Override
+    void reply() {
+        if (this.deferred && !this.task.isRetried()) {
+            this.callee.deferredTasks().defer(this.task);
+        }
+        else {
+            this.task.executed().complete(!this.deferred);
         }
     }
 
