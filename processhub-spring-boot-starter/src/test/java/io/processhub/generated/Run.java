@@ -286,7 +286,18 @@ final class Run implements AutoCloseable {
     Duration bound() {
         boolean sharedLimit = this.plan.has(Feature.LIMITED_MESSAGES) || this.plan.has(Feature.GROUPED_MESSAGES);
         int entities = sharedLimit ? this.plan.all(Behavior.class).size() * this.plan.all(Access.class).size() : 1;
-        return bound(entities * this.plan.all(Feature.class).size() + (this.plan.has(Behavior.BUSY) ? 2 : 0));
+        int turns = entities * this.plan.all(Feature.class).size() * (sharedLimit ? groups(entities) : 1);
+        return bound(turns + (this.plan.has(Behavior.BUSY) ? 2 : 0));
+    }
+
+    /**
+     * Return how many groups can be busy at once. The messages without a group count as
+     * one, so each of their turns follows one of every other group.
+     */
+    private int groups(int entities) {
+        return 1 + (this.plan.has(Feature.GROUPED_MESSAGES) ? 2 : 0)
+                + (this.plan.has(Feature.POSTPONED_MESSAGES) ? entities : 0)
+                + (this.plan.has(Feature.PAUSED_MESSAGES) ? entities : 0);
     }
 
     /**
