@@ -284,7 +284,7 @@ class StoredDataEndpointClusterTest {
     }
 
     @Test
-    void traceContinuesInTheReceiverOfAMessage() {
+    void traceContinuesInTheReceiverOfAMessageUnlessItIsDelayed() {
         Tracer tracer = this.showing.context().getBean(Tracer.class);
         Span span = tracer.nextSpan().start();
         List<String> traces = new CopyOnWriteArrayList<>();
@@ -292,12 +292,16 @@ class StoredDataEndpointClusterTest {
         try (Tracer.SpanInScope _ = tracer.withSpan(span)) {
             hub().send(message("traced", (a) -> {
                 record.run(a);
-                a.hub().send(message("traced-later", record).after(Duration.ofMillis(100)));
+                a.hub().send(message("traced-next", (next) -> {
+                    record.run(next);
+                    next.hub().send(message("traced-later", record).after(Duration.ofMillis(100)));
+                }));
             }));
         }
         span.end();
-        await().until(() -> traces.size() == 2);
-        assertThat(traces).containsOnly(span.context().traceId());
+        await().until(() -> traces.size() == 3);
+        assertThat(traces.subList(0, 2)).containsOnly(span.context().traceId());
+        assertThat(traces.getLast()).isNotNull().isNotEqualTo(span.context().traceId());
     }
 
     @ParameterizedTest
