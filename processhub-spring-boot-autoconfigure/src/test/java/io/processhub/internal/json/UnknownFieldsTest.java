@@ -162,6 +162,16 @@ class UnknownFieldsTest {
     }
 
     @Test
+    void fieldThatStaysNullDoesNotHideAReplacement() {
+        String stored = "{'pass':{'number':'1','holder':'Ann','note':null,'pin':1234}}";
+        assertThatThrownBy(() -> write(stored, new Gate(new Pass("2", "Bob", null))))
+            .hasMessageContaining("state.pass was replaced");
+        assertThat(write(stored, new Gate(new Pass("1", "Anne", "renamed")))).contains("\"pin\":1234");
+        String sparse = "{'pass':{'number':'1','holder':null,'note':null,'pin':1234}}";
+        assertThat(write(sparse, new Gate(new Pass("2", "Ann", null)))).contains("\"pin\":1234");
+    }
+
+    @Test
     void typeIdIsNotAField() {
         assertThatThrownBy(
                 () -> write("{'pets':{'a':{'kind':'fish','v':1,'w':1,'x':1}}}", new Home(Map.of("a", new Fish(2, 2)))))
@@ -335,6 +345,12 @@ class UnknownFieldsTest {
     }
 
     record Wallet(Card card) {
+    }
+
+    record Pass(String number, @Nullable String holder, @Nullable String note) {
+    }
+
+    record Gate(Pass pass) {
     }
 
     record Answer(int number, String text) {
