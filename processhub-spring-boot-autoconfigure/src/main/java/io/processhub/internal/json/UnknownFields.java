@@ -28,8 +28,9 @@ import org.springframework.util.Assert;
  * <p>
  * The fields stay at their place, and with an unchanged object that is in a collection or
  * has moved. A nested object counts as replaced if its property {@code id} differs, or if
- * all of its several known fields or non-null values do. A write is rejected if it replaces an object that
- * has such fields, or leaves more than one possibility for which object has them.
+ * all of its several known fields or non-null values do. A write is rejected if it
+ * replaces an object that has such fields, or leaves more than one possibility for which
+ * object has them.
  */
 final class UnknownFields {
 
@@ -150,8 +151,8 @@ final class UnknownFields {
         // Unrelated objects often leave the same optional field unset.
         List<String> set = own.stream().filter(before::hasNonNull).toList();
         List<String> compared = (set.size() > 1) ? set : own;
-        boolean differs = idOf(before).isPresent() ? !idOf(before).equals(idOf(after))
-                : compared.size() > 1 && compared.stream().noneMatch((name) -> areEqual(before.path(name), after.path(name)));
+        boolean differs = idOf(before).isPresent() ? !idOf(before).equals(idOf(after)) : compared.size() > 1
+                && compared.stream().noneMatch((name) -> areEqual(before.path(name), after.path(name)));
         return differs && before != this.known || this.trees.classOf(before) != this.trees.classOf(after);
     }
 

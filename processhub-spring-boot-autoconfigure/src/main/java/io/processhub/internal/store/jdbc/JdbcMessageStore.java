@@ -119,6 +119,15 @@ final class JdbcMessageStore implements MessageStore {
             return new RowState(copy.originalSlot(), copy.id(), STARTED);
         }
 
+        static RowState deadLetter(StoredMessage message) {
+            return new RowState(message.id(), message.id(), Status.DEAD.name());
+        }
+
+        /** Return the row that retains the position of a message that has begun. */
+        static RowState position(StoredMessage message) {
+            return message.isNamed() ? new RowState(message.slot(), message.id(), STARTED) : deadLetter(message);
+        }
+
         static RowState read(ResultSet row) throws SQLException {
             return new RowState(row.getString("slot"), row.getString("id"), row.getString("status"));
         }
@@ -173,6 +182,7 @@ final class JdbcMessageStore implements MessageStore {
      */
     boolean apply(SqlSession session, List<MessageChange> changes) throws SQLException {
         List<StoredMessage> consumed = new ArrayList<>();
+        List<StoredMessage> restored = new ArrayList<>();
         SequencedMap<String, StoredMessage> sent = new LinkedHashMap<>();
         Set<String> canceled = new TreeSet<>();
         for (MessageChange change : changes) {
@@ -195,8 +205,11 @@ final class JdbcMessageStore implements MessageStore {
                         consumed.add(message);
                     }
                 }
-                case MessageChange.Restore(StoredMessage message) -> restore(session, message);
+                case MessageChange.Restore(StoredMessage message) -> restored.add(message);
             }
+        }
+        for (List<StoredMessage> part : session.split(restored, StoredMessage::size)) {
+            restore(session, part);
         }
         for (List<StoredMessage> part : session.split(consumed, (_) -> 0)) {
             if (session.update(delete(session, part.stream().map(StoredMessage::slot).toList()).add(" and ")
@@ -230,18 +243,29 @@ final class JdbcMessageStore implements MessageStore {
         return begun;
     }
 
-    private void restore(SqlSession session, StoredMessage message) throws SQLException {
-        RowState deadLetter = new RowState(message.id(), message.id(), Status.DEAD.name());
-        RowState position = message.isNamed() ? new RowState(message.slot(), message.id(), STARTED) : deadLetter;
-        Map<RowState, Long> sequences = lock(session, List.of(deadLetter, position), new Sql(""));
-        Long sequence = sequences.get(position);
-        if (sequence != null && sequences.containsKey(deadLetter)) {
-            if (message.isNamed()) {
-                session.update(delete(session, List.of(deadLetter.slot())));
+    private void restore(SqlSession session, List<StoredMessage> messages) throws SQLException {
+        Map<RowState, Long> sequences = lock(session,
+                messages.stream()
+                    .flatMap((message) -> Stream.of(RowState.deadLetter(message), RowState.position(message)))
+                    .toList(),
+                new Sql(""));
+        List<String> deadLetters = new ArrayList<>();
+        List<List<Object>> rows = new ArrayList<>();
+        for (StoredMessage message : messages) {
+            Long sequence = sequences.get(RowState.position(message));
+            if (sequence != null && sequences.remove(RowState.deadLetter(message)) != null) {
+                if (message.isNamed()) {
+                    deadLetters.add(message.id());
+                }
+                rows.add(new ArrayList<>(values(message)));
+                rows.getLast().add(sequence);
             }
-            List<Object> row = new ArrayList<>(values(message));
-            row.add(sequence);
-            session.update(session.dialect().upsert(this.table, COLUMNS_AND_SEQUENCE, List.of(row)));
+        }
+        if (!deadLetters.isEmpty()) {
+            session.update(delete(session, deadLetters));
+        }
+        if (!rows.isEmpty()) {
+            session.update(session.dialect().upsert(this.table, COLUMNS_AND_SEQUENCE, rows));
         }
     }
 

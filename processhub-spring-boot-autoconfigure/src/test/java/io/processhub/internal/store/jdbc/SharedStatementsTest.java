@@ -18,6 +18,8 @@ import io.processhub.durability.JdbcRegistryStore;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore.Commit;
 import io.processhub.internal.store.TransactionalStore.KeyId;
 import io.processhub.runtime.EntityStore;
@@ -118,6 +120,42 @@ class SharedStatementsTest {
         }
 
         assertThat(jdbc.queryForObject("select count(*) from PROCESSHUB_KEY", Long.class)).isEqualTo(5);
+    }
+
+    @Test
+    void manyPostponementsAfterACommitTakeAsManyRoundTripsAsOne() throws IOException {
+        TABLES.createForTransactions(this.server.database());
+        try (FreezingRelay relay = new FreezingRelay(this.server.url());
+                SingleConnectionDataSource database = new SingleConnectionDataSource(relay.url(), true)) {
+            JdbcTransactionalStore store = storeOn(database);
+
+            int one = postpone(store, relay, IntStream.of(0));
+
+            assertThat(postpone(store, relay, IntStream.range(1, 20))).isLessThanOrEqualTo(one + 1);
+        }
+        assertThat(this.server.jdbc()
+            .queryForList("select concat(id, status) from PROCESSHUB_MESSAGE order by seq", String.class))
+            .isEqualTo(IntStream.range(0, 20).mapToObj((i) -> "m" + i + "PENDING").toList());
+    }
+
+    /** The messages with even numbers have names. */
+    private static int postpone(JdbcTransactionalStore store, FreezingRelay relay, IntStream numbers) {
+        List<StoredMessage> messages = numbers
+            .mapToObj((i) -> new StoredMessage(((i % 2 == 0) ? "name" : "m") + i, "m" + i, "sender",
+                    new StoredMessage.Invocation("r" + i, "pay", "[]"), null, "{}", 1, 0, StoredMessage.Status.PENDING,
+                    0, null)
+                .runningCopy())
+            .toList();
+        for (StoredMessage message : messages) {
+            store.commitMessages(List.of(new MessageChange.Send(message)));
+            store.commitMessages(
+                    List.of(new MessageChange.Begin(message, message.as(StoredMessage.Status.DEAD, 1, "begun"))));
+        }
+        int before = relay.trips();
+        assertThat(store
+            .commitMessages(messages.reversed().stream().<MessageChange>map(MessageChange.Restore::new).toList()))
+            .isTrue();
+        return relay.trips() - before;
     }
 
     private static JdbcTransactionalStore storeOn(DataSource database) {
