@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 import io.processhub.ProcessHubException;
+import kotlin.Result;
 import kotlin.Unit;
 import kotlin.coroutines.Continuation;
 import kotlin.coroutines.ContinuationKt;
@@ -243,10 +244,46 @@ public final class Coroutines {
         static @Nullable Object runBlocking(Call call, @Nullable Object reactorContext, Body body)
                 throws InterruptedException {
             CoroutineContext context = ThreadContextElementKt.asContextElement(CALL, call);
-            Object result = BuildersKt.<Object>runBlocking(
-                    (reactorContext instanceof ReactorContext reactor) ? context.plus(reactor) : context,
-                    (_, continuation) -> run(body, continuation));
+            CompletableFuture<@Nullable Object> returned = new CompletableFuture<>();
+            try {
+                BuildersKt.<Object>runBlocking(
+                        (reactorContext instanceof ReactorContext reactor) ? context.plus(reactor) : context,
+                        (_, continuation) -> runAndRecord(body, continuation, returned));
+            }
+            catch (InterruptedException ex) {
+                // A canceled coroutine discards its result, but a function that has
+                // ignored the interrupt must commit.
+                if (!returned.isDone()) {
+                    throw ex;
+                }
+            }
+            Object result = returned.resultNow();
             return (result instanceof Unit) ? null : result;
+        }
+
+        private static Object runAndRecord(Body body, Continuation<Object> caller,
+                CompletableFuture<@Nullable Object> returned) {
+            Function1<Continuation<? super Object>, @Nullable Object> function = (continuation) -> run(body,
+                    continuation);
+            IntrinsicsKt.createCoroutineUnintercepted(
+                    (Function1<Continuation<? super Object>, Object>) (Object) function, new Continuation<Object>() {
+
+                        @Override
+                        public CoroutineContext getContext() {
+                            return caller.getContext();
+                        }
+
+                        @Override
+                        public void resumeWith(Object result) {
+                            if (!(result instanceof Result.Failure)) {
+                                returned.complete(result);
+                            }
+                            caller.resumeWith(result);
+                        }
+
+                    })
+                .resumeWith(Unit.INSTANCE);
+            return IntrinsicsKt.getCOROUTINE_SUSPENDED();
         }
 
         static CompletableFuture<@Nullable Object> start(Object caller, Body body) {

@@ -20,12 +20,15 @@ import kotlinx.coroutines.CoroutineName
 import kotlinx.coroutines.CoroutineScope
 import kotlinx.coroutines.CoroutineStart
 import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.NonCancellable
 import kotlinx.coroutines.async
+import kotlinx.coroutines.awaitCancellation
 import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.delay
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.flowOf
 import kotlinx.coroutines.flow.toList
+import kotlinx.coroutines.job
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.reactor.mono
 import kotlinx.coroutines.runBlocking
@@ -88,6 +91,14 @@ abstract class SuspendContract {
         tally.add(10, false)
         assertThatThrownBy { runBlocking { tally.add(11, true) } }.isInstanceOf(IOException::class.java)
         assertThat(listOf(tally.value(), rows(10), rows(11))).containsExactly(10, 1, 0)
+    }
+
+    @Test
+    fun interruptedFunctionCommitsOnlyIfItReturns(): Unit = runBlocking {
+        val tally = tally("interrupted")
+        assertThat(Cancellation.entries.map { runCatching { tally.addAfterInterrupt(50, it) }.getOrNull() })
+            .containsExactly(null, 50, 100)
+        assertThat(listOf(tally.value(), rows(50))).containsExactly(100, 2)
     }
 
     @Test
@@ -258,12 +269,16 @@ abstract class SuspendContract {
 
     enum class Nesting { CONTEXT, DISPATCHER, LAMBDA }
 
+    enum class Cancellation { THROWN, CAUGHT, PREVENTED }
+
     interface Tally {
 
         @Throws(IOException::class)
         suspend fun add(n: Int, fail: Boolean): Int
 
         suspend fun addAfterGate(n: Int): Int
+
+        suspend fun addAfterInterrupt(n: Int, cancellation: Cancellation): Int
 
         suspend fun elsewhere(send: Boolean)
 
@@ -301,6 +316,19 @@ abstract class SuspendContract {
             jdbc.update("insert into tally values (?)", withContext(Dispatchers.IO) { n })
             state.set(state.orElse(0) + n)
             return if (fail) throw IOException("failed") else state.get()
+        }
+
+        @Transactional
+        override suspend fun addAfterInterrupt(n: Int, cancellation: Cancellation): Int {
+            jdbc.update("insert into tally values (?)", n)
+            val job = currentCoroutineContext().job
+            Thread.currentThread().interrupt()
+            when (cancellation) {
+                Cancellation.THROWN -> awaitCancellation()
+                Cancellation.CAUGHT -> runCatching { awaitCancellation() }
+                Cancellation.PREVENTED -> withContext(NonCancellable) { while (job.isActive) delay(1) }
+            }
+            return state.update(0) { it + n }
         }
 
         override suspend fun addAfterGate(n: Int): Int {
