@@ -56,19 +56,26 @@ final class MessageFloors {
 
     private Floor known(String name) {
         long now = Time.nanos();
-        Floor floor = this.floors.get(name);
-        return (floor != null && now - floor.expiresAt() < 0) ? floor : new Floor(0, 1, Long.MAX_VALUE,
-                now - RAISE_INTERVAL, now + ThreadLocalRandom.current().nextLong(LIFETIME, 2 * LIFETIME));
+        return this.floors.compute(name,
+                (_, floor) -> (floor != null && now - floor.expiresAt() < 0) ? floor : new Floor(0, 1, Long.MAX_VALUE,
+                        now - RAISE_INTERVAL, now + ThreadLocalRandom.current().nextLong(LIFETIME, 2 * LIFETIME)));
     }
 
-    /** Lower the floor of an inbox or queue, so that it includes an earlier message. */
+    /**
+     * Lower the floor of an inbox or queue, so that it includes an earlier message. The
+     * floor always changes, so that a query that has not seen the message cannot raise
+     * it.
+     */
     void lower(String name, long readyAt) {
         this.floors.computeIfPresent(name, (_, floor) -> new Floor(0, Math.clamp(readyAt, 1, Math.max(1, floor.time())),
-                floor.settled(), floor.raisedAt(), floor.expiresAt()));
+                floor.settled(), floor.raisedAt() - 1, floor.expiresAt()));
     }
 
     /** Return the floors of some inboxes, in the same order. */
     List<Floor> ofInboxes(SqlSession session, List<String> inboxes, long settled, long now) throws SQLException {
+        if (this.floors.size() > MAX_FLOORS.get()) {
+            this.floors.clear();
+        }
         Map<String, Floor> found = new LinkedHashMap<>();
         inboxes.forEach((inbox) -> found.put(inbox, known(inbox)));
         List<String> outdated = inboxes.stream()
@@ -83,12 +90,10 @@ final class MessageFloors {
                     + first.formatted("due_at", "due_at between 1 and wanted.time - 1 and seq > wanted.settled")
                     + ") from ", settled + 1, Math.max(1, now), now)
                 .add(wanted(outdated, outdated.stream().map(found::get).toList()));
-            if (this.floors.size() > MAX_FLOORS.get()) {
-                this.floors.clear();
-            }
+            Map<String, Floor> before = Map.copyOf(found);
             session.query(sql, (row) -> found.put(row.getString(1), Objects.requireNonNull(found.get(row.getString(1)))
                 .raise(row.getLong(2), row.getLong(3), settled)));
-            outdated.forEach((inbox) -> this.floors.put(inbox, found.get(inbox)));
+            outdated.forEach((inbox) -> this.floors.replace(inbox, before.get(inbox), found.get(inbox)));
         }
         return List.copyOf(found.values());
     }
@@ -116,8 +121,8 @@ final class MessageFloors {
                         now, queue, floor.time(), now, queue, floor.time(), (floor.time() > 1) ? floor.settled() : 0),
                         (row) -> row.getLong(1))
                 .getFirst();
-            floor = floor.raise(0, time, settled);
-            this.floors.put(queue, floor);
+            this.floors.replace(queue, floor, floor.raise(0, time, settled));
+            return time;
         }
         return floor.time();
     }
