@@ -47,6 +47,12 @@ public record Receivers(Locator locator, Host host, ChildClient.Caller calls) {
      * Blocks.
      */
     @Nullable ChildMailbox open(ChildKey receiver) {
+        ChildMailbox ending = this.host.activeMailbox(receiver);
+        if (ending != null && ending.isClosed() && !ending.isBusy() && EntityKeys.isEntity(receiver)) {
+            // Wait for the next instance. If the inbox were read again first, that
+            // instance could be passivated during the read too.
+            wake(receiver);
+        }
         if (this.host.activeMailbox(receiver) == null && EntityKeys.isEntity(receiver)) {
             this.host.activateForCaller(receiver, true).handle((_, _) -> true).toCompletableFuture().join();
         }

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.context.annotation.Import;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -159,6 +160,16 @@ class SlowDatabaseClusterTest {
         await().until(() -> notified.size() == 200);
     }
 
+    @Tag("long")
+    @Test
+    void aMessageReachesAnEntityThatIsPassivatedDuringEachReadOfItsInbox() {
+        ProcessHubTemplate hub = this.cluster.startHub(Application.class);
+        hub.entity(BriefApi.class, "brief").touch();
+        this.endpoint.delayResponses(Duration.ofMillis(1800));
+        hub.send(BriefApi.class, "brief", BriefApi::notice);
+        await().until(() -> notified.contains("brief"));
+    }
+
     private static HubMessage message(String receiver) {
         return HubMessage.toEntity(TaskApi.class, receiver, TaskApi::notice);
     }
@@ -238,6 +249,34 @@ class SlowDatabaseClusterTest {
 
     }
 
+    interface BriefApi {
+
+        void touch();
+
+        void notice();
+
+    }
+
+    /** Becomes idle sooner than the database responds, and takes longer to end. */
+    @HubEntity(value = "brief", idleTimeout = "100ms")
+    static class Brief implements BriefApi, DisposableBean {
+
+        @Override
+        public void touch() {
+        }
+
+        @Override
+        public void notice() {
+            notified.add("brief");
+        }
+
+        @Override
+        public void destroy() throws InterruptedException {
+            Thread.sleep(notified.contains("brief") ? 0 : 6000);
+        }
+
+    }
+
     static class Report {
 
         @HubScheduled(name = "report", fixedDelay = "1s")
@@ -247,7 +286,7 @@ class SlowDatabaseClusterTest {
 
     }
 
-    @Import({ Task.class, Report.class })
+    @Import({ Task.class, Brief.class, Report.class })
     static class Application extends Counters.Worker {
 
     }
