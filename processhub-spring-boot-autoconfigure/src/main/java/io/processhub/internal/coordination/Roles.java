@@ -65,7 +65,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
         long last = lastEpoch(key, above);
         long next = Math.max(preferred, last + 1);
         if (isFenced(role)) {
-            return ifGranted(this.quorum.grants().epochFor(key, last, next));
+            return this.quorum.grants().epochFor(key, last, next);
         }
         return mayAdd(key) ? OptionalLong.of(next) : OptionalLong.empty();
     }
@@ -83,13 +83,9 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     OptionalLong requestTransferEpoch(ChildRecord row, Role role, MemberId to) {
         long last = lastEpoch(row.key(), row.epoch());
         if (isFenced(role)) {
-            return ifGranted(this.quorum.grants().epochForHandover(row.key(), to, last));
+            return this.quorum.grants().epochForHandover(row.key(), to, last);
         }
         return mayAdd(row.key()) ? OptionalLong.of(last + 1) : OptionalLong.empty();
-    }
-
-    private static OptionalLong ifGranted(long epoch) {
-        return (epoch > 0) ? OptionalLong.of(epoch) : OptionalLong.empty();
     }
 
     /**

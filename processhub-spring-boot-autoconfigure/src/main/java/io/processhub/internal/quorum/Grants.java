@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -132,18 +133,18 @@ public final class Grants {
 
     /**
      * Return an epoch greater than {@code above} under which this member may claim a
-     * child. If there is no such grant yet, request one and return 0.
+     * child. If there is no such grant yet, request one and return an empty result.
      */
-    public long epochFor(ChildKey key, long above, long preferred) {
+    public OptionalLong epochFor(ChildKey key, long above, long preferred) {
         this.used.add(key);
         long held = this.lease.epochOf(key);
         if (held > above) {
-            return this.lease.covers(key) ? held : 0;
+            return this.lease.covers(key) ? OptionalLong.of(held) : OptionalLong.empty();
         }
         if (mayRequest(key) && hasRoomFor(key)) {
             this.toRequest.put(key, Math.max(preferred, floor(key, this.member.self()) + 1));
         }
-        return 0;
+        return OptionalLong.empty();
     }
 
     /**
@@ -151,7 +152,7 @@ public final class Grants {
      * request the grant if it is missing.
      */
     public boolean permit(ChildKey key, long epoch) {
-        return epochFor(key, epoch - 1, epoch) == epoch;
+        return epochFor(key, epoch - 1, epoch).orElse(0) == epoch;
     }
 
     /**
@@ -171,14 +172,14 @@ public final class Grants {
 
     /**
      * Return the epoch under which a child may be handed over to another member. If there
-     * is no such grant yet, request one and return 0. The child must already have
-     * stopped.
+     * is no such grant yet, request one and return an empty result. The child must
+     * already have stopped.
      */
-    public long epochForHandover(ChildKey key, MemberId to, long above) {
+    public OptionalLong epochForHandover(ChildKey key, MemberId to, long above) {
         Handed done = this.handed.remove(key);
         if (done != null && done.to().equals(to) && done.epoch() > Math.max(above, this.voting.floor())
                 && isFresh(done)) {
-            return done.epoch();
+            return OptionalLong.of(done.epoch());
         }
         if (mayRequest(key) && hasRoomFor(key)) {
             long epoch = Math.max(above, Math.max(floor(key, to), this.lease.epochOf(key)));
@@ -187,7 +188,7 @@ public final class Grants {
             // no response arrives.
             this.children.offered(key);
         }
-        return 0;
+        return OptionalLong.empty();
     }
 
     private boolean isFresh(Handed grant) {
