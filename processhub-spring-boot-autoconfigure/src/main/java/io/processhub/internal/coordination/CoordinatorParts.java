@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.ProcessHubEvent;
 import io.processhub.coordination.HubSettings;
+import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.EffectiveSettings;
 import io.processhub.internal.protocol.LocalMember;
 import io.processhub.internal.protocol.OwnerStrategies;
@@ -151,7 +152,7 @@ final class CoordinatorParts {
     private long highestEpoch() {
         long[] highest = { Math.max(this.member.freshEpoch(), this.quorum.table().highestEpoch()) };
         this.registry.view()
-            .forEach((row) -> highest[0] = Math.max(highest[0], Roles.lastEpoch(row.key(), row.epoch())));
+            .forEach((row) -> highest[0] = Math.max(highest[0], ChildTraits.lastEpoch(row.key(), row.epoch())));
         return highest[0];
     }
 

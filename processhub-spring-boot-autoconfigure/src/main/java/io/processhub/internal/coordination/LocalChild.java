@@ -200,10 +200,6 @@ final class LocalChild {
         return this.up;
     }
 
-    boolean is(long epoch, int incarnation) {
-        return this.startEpoch == epoch && this.incarnation == incarnation;
-    }
-
     /** Switch to another claim without restarting the child's thread. */
     void follow(Claim claim) {
         this.claim = claim;

@@ -46,6 +46,12 @@ final class LocalChildren {
         return this.children.get(key);
     }
 
+    /** Return a child only if the given incarnation is its current one. */
+    @Nullable LocalChild find(ChildKey key, long epoch, int incarnation) {
+        LocalChild child = get(key);
+        return (child != null && child.startEpoch() == epoch && child.incarnation() == incarnation) ? child : null;
+    }
+
     boolean has(ChildKey key) {
         return this.children.containsKey(key);
     }

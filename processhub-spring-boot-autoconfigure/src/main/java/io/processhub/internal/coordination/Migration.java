@@ -120,9 +120,8 @@ final class Migration {
     void onChildLeft(ChildKey key) {
         MoveQueue.Move move = this.moves.find(key);
         MemberId target = (move != null) ? move.awaitedAt() : null;
-        ChildRecord row = this.view.get(key);
         boolean inVain = target != null && this.member.isDraining() && this.moves.isUnresponsive(target);
-        if (target != null && !inVain && row != null && row.claimOf(target) != null) {
+        if (target != null && !inVain && this.view.claimOf(key, target) != null) {
             this.moves.awaitArrival(key, target, this.member.now().plus(ARRIVAL_TIMEOUT));
         }
         else if (target != null) {
@@ -324,8 +323,8 @@ final class Migration {
 
     /** Resume a child that has deferred its move or cannot hand over its state. */
     void onMoveRejected(CoordinatorInput.MoveRejected refused) {
-        LocalChild child = this.children.get(refused.key());
-        if (child == null || !child.is(refused.epoch(), refused.incarnation()) || !child.resume()) {
+        LocalChild child = this.children.find(refused.key(), refused.epoch(), refused.incarnation());
+        if (child == null || !child.resume()) {
             return;
         }
         this.member.work().soon(refused.key());
@@ -413,8 +412,7 @@ final class Migration {
             return;
         }
         this.moves.cancel(key);
-        ChildRecord row = this.view.get(key);
-        Claim claim = (row == null) ? null : row.claimOf(this.member.self());
+        Claim claim = this.view.claimOf(key, this.member.self());
         boolean given = move.hasArrived() || claim == null || claim.epoch() != child.epoch();
         if (child.phase() == ChildPhase.RUNNING && given) {
             this.children.stopToMove(child);

@@ -133,8 +133,7 @@ final class MoveRequests {
             this.relocations.recordArrival(order);
             return;
         }
-        ChildRecord row = this.view.get(order.key());
-        Claim claim = (row == null) ? null : row.claimOf(this.member.self());
+        Claim claim = this.view.claimOf(order.key(), this.member.self());
         Member target = this.member.membership().findUp(order.target());
         if (claim == null || claim.epoch() != order.epoch() || target == null) {
             return;

@@ -20,7 +20,6 @@ import io.processhub.internal.protocol.RegistryCommand;
 import io.processhub.internal.quorum.QuorumStatus;
 import io.processhub.internal.registry.Registry;
 import io.processhub.restart.RestartDecision;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Starts and restarts the children on this member. A child is restarted when its
@@ -118,7 +117,7 @@ final class Restarts {
     }
 
     void up(CoordinatorInput.ChildUp signal) {
-        LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
+        LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null) {
             this.arrivals.up(signal.key(), child.isArriving());
             child.markUp(this.member.now());
@@ -153,7 +152,7 @@ final class Restarts {
     }
 
     void stuck(CoordinatorInput.ChildStuck signal) {
-        LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
+        LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child != null && child.phase() == ChildPhase.STOPPING) {
             child.markOverdue();
             this.member.work().soon(signal.key());
@@ -162,7 +161,7 @@ final class Restarts {
     }
 
     void exited(CoordinatorInput.ChildExited signal) {
-        LocalChild child = find(signal.key(), signal.epoch(), signal.incarnation());
+        LocalChild child = this.children.find(signal.key(), signal.epoch(), signal.incarnation());
         if (child == null || !child.phase().hasThread()) {
             return;
         }
@@ -340,7 +339,7 @@ final class Restarts {
      * member has it.
      */
     void superseded(CoordinatorInput.ClaimSuperseded superseded) {
-        LocalChild child = find(superseded.key(), superseded.epoch(), superseded.incarnation());
+        LocalChild child = this.children.find(superseded.key(), superseded.epoch(), superseded.incarnation());
         if (child != null) {
             child.superseded(superseded.by());
             if (child.isRunningOrFreezing()) {
@@ -352,7 +351,7 @@ final class Restarts {
 
     /** Renew the claim of a range while it keeps running. */
     void requestEpochs(CoordinatorInput.EpochsRequested request) {
-        LocalChild child = find(request.key(), request.epoch(), request.incarnation());
+        LocalChild child = this.children.find(request.key(), request.epoch(), request.incarnation());
         if (child != null) {
             child.requestEpochs(request.above());
             this.member.work().soon(child.key());
@@ -365,7 +364,7 @@ final class Restarts {
      * again. If the child still belongs on this member, it is restarted.
      */
     void fenced(CoordinatorInput.ChildFenced fenced) {
-        LocalChild child = find(fenced.key(), fenced.epoch(), fenced.incarnation());
+        LocalChild child = this.children.find(fenced.key(), fenced.epoch(), fenced.incarnation());
         if (child != null && child.isRunningOrFreezing()) {
             this.children.abort(child);
         }
@@ -373,11 +372,6 @@ final class Restarts {
 
     private RestartPolicy policy(ChildSpec spec) {
         return (spec.restart() != null) ? spec.restart() : this.defaultPolicy;
-    }
-
-    private @Nullable LocalChild find(ChildKey key, long epoch, int incarnation) {
-        LocalChild child = this.children.get(key);
-        return (child != null && child.is(epoch, incarnation)) ? child : null;
     }
 
 }

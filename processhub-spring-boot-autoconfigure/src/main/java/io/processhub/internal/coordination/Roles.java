@@ -62,7 +62,7 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
      * @param above the child's latest epoch
      */
     OptionalLong requestEpoch(ChildKey key, Role role, long above, long preferred) {
-        long last = lastEpoch(key, above);
+        long last = ChildTraits.lastEpoch(key, above);
         long next = Math.max(preferred, last + 1);
         if (isFenced(role)) {
             return this.quorum.grants().epochFor(key, last, next);
@@ -71,17 +71,10 @@ record Roles(LocalMember member, QuorumProtocol quorum, StrategyCalls strategies
     }
 
     /**
-     * Return the highest epoch that may have been used under a claim with the given one.
-     */
-    static long lastEpoch(ChildKey key, long epoch) {
-        return epoch + ChildTraits.of(key).reservedEpochs();
-    }
-
-    /**
      * Like {@link #requestEpoch}, for the transfer of a stopped child to another member.
      */
     OptionalLong requestTransferEpoch(ChildRecord row, Role role, MemberId to) {
-        long last = lastEpoch(row.key(), row.epoch());
+        long last = ChildTraits.lastEpoch(row.key(), row.epoch());
         if (isFenced(role)) {
             return this.quorum.grants().epochForHandover(row.key(), to, last);
         }

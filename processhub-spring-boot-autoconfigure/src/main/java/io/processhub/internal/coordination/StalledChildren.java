@@ -123,13 +123,10 @@ final class StalledChildren {
         this.stalls = current;
         overdue.keySet().forEach(this.children::reconsider);
         this.member.work().soon(overdue.keySet());
-        overdue.keySet().removeIf((key) -> !this.member.isOldest() && !isClaimedHere(key));
+        if (!this.member.isOldest()) {
+            overdue.keySet().removeIf((key) -> this.registry.view().claimOf(key, this.member.self()) == null);
+        }
         report(overdue);
-    }
-
-    private boolean isClaimedHere(ChildKey key) {
-        ChildRecord row = this.registry.view().get(key);
-        return row != null && row.claimOf(this.member.self()) != null;
     }
 
     /**

@@ -65,9 +65,8 @@ final class WorkWaits {
     }
 
     private boolean isPending(ChildKey key, Wait wait) {
-        LocalChild child = this.children.get(key);
-        return this.moves.find(key) == wait.move() && child != null && child.phase() == ChildPhase.RUNNING
-                && child.is(wait.epoch(), wait.incarnation());
+        LocalChild child = this.children.find(key, wait.epoch(), wait.incarnation());
+        return this.moves.find(key) == wait.move() && child != null && child.phase() == ChildPhase.RUNNING;
     }
 
     private void proceed(ChildKey key, Wait wait) {

@@ -31,6 +31,13 @@ public record ChildTraits(boolean startsOnDemand, boolean hasTransientRecord, bo
     }
 
     /**
+     * Return the highest epoch that may have been used under a claim with the given one.
+     */
+    public static long lastEpoch(ChildKey key, long epoch) {
+        return epoch + of(key).reservedEpochs();
+    }
+
+    /**
      * Return the start ID under which the state is stored, given that of the registry
      * record.
      */

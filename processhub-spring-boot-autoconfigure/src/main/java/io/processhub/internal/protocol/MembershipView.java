@@ -3,7 +3,6 @@ package io.processhub.internal.protocol;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -159,9 +158,9 @@ public final class MembershipView {
                 && departure(id).isBefore(this.returnsExpectedAt) && !this.departures.hasLeftPermanently(id);
     }
 
-    /** Return those of the given members that were present and have left. */
-    public List<MemberId> departedOf(Collection<MemberId> members) {
-        return members.stream().filter((id) -> !isPresent(id) && this.departures.has(id)).toList();
+    /** Return whether a member was present and has left. */
+    public boolean hasDeparted(MemberId id) {
+        return !isPresent(id) && this.departures.has(id);
     }
 
     /** Return the largest number of members that were present at the same time. */

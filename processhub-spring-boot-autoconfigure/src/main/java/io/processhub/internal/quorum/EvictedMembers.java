@@ -84,7 +84,7 @@ final class EvictedMembers {
     private boolean hasCrashed(MemberId former) {
         MembershipView directory = this.member.membership();
         // A returning member's departure is cleared just before it is present again.
-        return !directory.departedOf(List.of(former)).isEmpty() && directory.departure(former)
+        return directory.hasDeparted(former) && directory.departure(former)
             .isBefore(this.lastResponse.getOrDefault(former, Instant.MIN)
                 .plus(this.times.contactInterval())
                 .plus(this.times.percent(200)));

@@ -29,11 +29,6 @@ final class GrantOverlaps {
         this.entries = entries;
     }
 
-    /** Return the highest epoch that the holder of a grant may have used. */
-    static long lastEpoch(ChildKey key, GrantEntry entry) {
-        return entry.epoch + ChildTraits.of(key).reservedEpochs();
-    }
-
     static boolean mayOverlap(ChildKey key) {
         return EntityRanges.isRange(key) || EntityKeys.isEntity(key);
     }
@@ -77,7 +72,7 @@ final class GrantOverlaps {
         while (entry != null && entry.holder.equals(ignored)) {
             entry = entry.before;
         }
-        return (entry == null) ? 0 : lastEpoch(key, entry);
+        return (entry == null) ? 0 : ChildTraits.lastEpoch(key, entry.epoch);
     }
 
 }

@@ -415,7 +415,7 @@ public final class GrantTable {
     public long highestEpoch() {
         return this.entries.entrySet()
             .stream()
-            .mapToLong((entry) -> GrantOverlaps.lastEpoch(entry.getKey(), entry.getValue()))
+            .mapToLong((entry) -> ChildTraits.lastEpoch(entry.getKey(), entry.getValue().epoch))
             .max()
             .orElse(0);
     }

@@ -3,6 +3,7 @@ package io.processhub.internal.quorum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -258,7 +259,7 @@ final class LiveVoterSelector {
      * Return whether the cluster has removed a voter, so that its connections are closed.
      */
     boolean hasLeft(MemberId voter) {
-        return !this.member.membership().departedOf(List.of(voter)).isEmpty();
+        return this.member.membership().hasDeparted(voter);
     }
 
     private boolean isSilent(MemberId voter, Duration silence) {
@@ -266,7 +267,7 @@ final class LiveVoterSelector {
     }
 
     private Instant timesOutAt(MemberId voter, Duration silence) {
-        Instant lastSeen = later(this.lease.lastResponse(voter), this.countingSince);
+        Instant lastSeen = Collections.max(List.of(this.lease.lastResponse(voter), this.countingSince));
         // After the voter set changes, the smaller side of a partition restarts this
         // timeout. The larger side must not, or it would evict the remaining voters late.
         Instant ruled = this.voting.adoptedAt();
@@ -288,10 +289,6 @@ final class LiveVoterSelector {
         return present != null && Stream.of(voter, this.member.self())
             .map(present::admission)
             .allMatch((letIn) -> letIn != null && this.lease.hasConfirmed(voter, letIn));
-    }
-
-    private static Instant later(Instant one, Instant other) {
-        return one.isAfter(other) ? one : other;
     }
 
     /**
@@ -318,7 +315,8 @@ final class LiveVoterSelector {
      * vote yet is left out, because every lease would wait for its vote.
      */
     private List<MemberId> joiningMembers(VoterSet present) {
-        Instant since = later(this.member.now().minus(this.times.percent(50)), this.voting.adoptedAt());
+        Instant since = Collections
+            .max(List.of(this.member.now().minus(this.times.percent(50)), this.voting.adoptedAt()));
         this.notBefore.values().removeIf((end) -> !end.isAfter(this.member.now()));
         return this.member.membership()
             .staying()

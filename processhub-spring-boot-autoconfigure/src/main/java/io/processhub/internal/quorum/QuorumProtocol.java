@@ -229,9 +229,8 @@ public final class QuorumProtocol {
      * @param gone whether removed members can be assumed to be permanently down
      */
     public void membersChanged(boolean gone) {
-
         if (gone) {
-            this.member.membership().departedOf(this.table.holders()).forEach(this.table::releaseAll);
+            this.table.holders().stream().filter(this.member.membership()::hasDeparted).forEach(this.table::releaseAll);
         }
         if (this.voterSetManager instanceof Arbitration arbitration) {
             arbitration.check();

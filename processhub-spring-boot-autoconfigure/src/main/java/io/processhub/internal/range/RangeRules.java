@@ -32,8 +32,7 @@ public record RangeRules(MemberId self, RegistryView view, Supplier<List<Member>
      * stopped.
      */
     boolean hasClaim(ChildKey range) {
-        ChildRecord row = this.view.get(range);
-        return row != null && row.claimOf(this.self) != null;
+        return this.view.claimOf(range, this.self) != null;
     }
 
     /** Return whether the holder of an entity's range may activate it. */

@@ -54,6 +54,12 @@ public final class RegistryView implements Hub.Registry {
         return this.rows.get(key);
     }
 
+    /** Return a member's claim on a child, even if that child has been stopped. */
+    public @Nullable Claim claimOf(ChildKey key, MemberId member) {
+        ChildRecord row = get(key);
+        return (row != null) ? row.claimOf(member) : null;
+    }
+
     @Override
     public void forEach(Consumer<ChildRecord> consumer) {
         this.rows.values().forEach(consumer);

@@ -135,7 +135,7 @@ final class RegistryScan {
      * must learn of the removal before the tombstone is purged.
      */
     private void compareWithView(ChildRecord mapped) {
-        boolean served = mapped.isRemoved() && mapped.claims().isEmpty()
+        boolean served = mapped.isSettled()
                 && (mapped.removedAt() < this.expiredBefore || ChildTraits.of(mapped.key()).hasTransientRecord());
         ChildRecord known = this.view.get(mapped.key());
         if ((known == null) ? !served : mapped.isNewerThan(known)) {
