@@ -1,5 +1,9 @@
 package io.processhub.internal.hazelcast;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.TreeMap;
+
 import com.hazelcast.nio.serialization.DataSerializableFactory;
 import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import io.processhub.hazelcast.map.HigherEpochMergePolicy;
@@ -27,17 +31,17 @@ public final class WireFactory implements DataSerializableFactory {
     public IdentifiedDataSerializable create(int id) {
         return switch (WireType.of(id)) {
             case BUCKET -> new RegistryBucket();
-            case APPLY_COMMANDS -> new RegistryEntryProcessor();
-            case STORE_ROWS -> new RegistryBackupProcessor();
-            case ROW_LIST -> new RowList();
+            case APPLY_COMMANDS -> new RegistryEntryProcessor(List.of());
+            case STORE_ROWS -> new RegistryBackupProcessor(new TreeMap<>());
+            case ROW_LIST -> new RowList(List.of());
             case DELIVERY -> new Delivery();
             case MERGE_POLICY -> new HigherEpochMergePolicy();
             case STATE -> new StateEntry();
             case STATE_BATCH -> new StateBatch();
-            case APPLY_STATE_COMMANDS -> new StateEntryProcessor();
-            case STORE_STATES -> new StateBackupProcessor();
+            case APPLY_STATE_COMMANDS -> new StateEntryProcessor(List.of());
+            case STORE_STATES -> new StateBackupProcessor(new HashMap<>());
             case STATE_MERGE_POLICY -> new NewerStateMergePolicy();
-            case READ_IF_DIFFERENT -> new ReadIfDifferent();
+            case READ_IF_DIFFERENT -> new ReadIfDifferent(0);
             case STATE_KEY -> new StateKey();
             case DUE_ALARM_PREDICATE -> new DueAlarmPredicate(0);
             case ENTITY_SCAN -> new EntityScan();

@@ -56,11 +56,6 @@ record DeadlockProbe(List<Hop> hops) {
 
     }
 
-    /** Return whether a call is a probe or a cancellation, which bypass the queue. */
-    static boolean isControl(String method) {
-        return method.equals(PROBE) || method.equals(CANCEL);
-    }
-
     static DeadlockProbe read(Map<String, String> context) {
         List<Hop> hops = new ArrayList<>();
         for (int i = 0; context.containsKey("id" + i); i++) {

@@ -34,7 +34,7 @@ public record IncomingCall(MemberId caller, ChildKey key, long number, long roun
 
     /** Return whether this call is a deadlock probe or cancels a deadlocked call. */
     public boolean isControl() {
-        return DeadlockProbe.isControl(this.method);
+        return this.method.equals(DeadlockProbe.PROBE) || this.method.equals(DeadlockProbe.CANCEL);
     }
 
     @Override

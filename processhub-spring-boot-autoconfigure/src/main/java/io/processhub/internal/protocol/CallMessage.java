@@ -103,13 +103,8 @@ public sealed interface CallMessage extends Message {
     record Failure(ChildCallException.Reason reason, String text, @Nullable String thrown, @Nullable String exception,
             boolean notExecuted, boolean afterCommit) {
 
-        public Failure(ChildCallException.Reason reason, String text, @Nullable String thrown,
-                @Nullable String exception) {
-            this(reason, text, thrown, exception, false, false);
-        }
-
         public Failure(ChildCallException.Reason reason, String text, @Nullable String thrown) {
-            this(reason, text, thrown, null);
+            this(reason, text, thrown, null, false, false);
         }
 
     }

@@ -22,10 +22,6 @@ public final class ReadIfDifferent extends WireObject<ReadIfDifferent.Content>
     record Content(long known) {
     }
 
-    public ReadIfDifferent() {
-        this(0);
-    }
-
     /**
      * Create a processor.
      * @param known the {@link RegistryView#digest(Iterable) digest} of the caller's

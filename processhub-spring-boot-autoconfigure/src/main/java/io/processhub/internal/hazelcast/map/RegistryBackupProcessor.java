@@ -21,10 +21,6 @@ public final class RegistryBackupProcessor extends WireObject<RegistryBackupProc
     record Content(Map<ChildKey, @Nullable ChildRecord> changes) {
     }
 
-    public RegistryBackupProcessor() {
-        this(new TreeMap<>());
-    }
-
     public RegistryBackupProcessor(SortedMap<ChildKey, @Nullable ChildRecord> changes) {
         super(WireType.STORE_ROWS, new Content(changes));
     }

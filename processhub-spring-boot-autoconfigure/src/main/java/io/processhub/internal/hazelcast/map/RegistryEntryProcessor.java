@@ -26,10 +26,6 @@ public final class RegistryEntryProcessor extends WireObject<RegistryEntryProces
 
     private @Nullable RegistryBackupProcessor stored;
 
-    public RegistryEntryProcessor() {
-        this(List.of());
-    }
-
     public RegistryEntryProcessor(List<RegistryCommand> commands) {
         super(WireType.APPLY_COMMANDS, new Content(commands));
     }

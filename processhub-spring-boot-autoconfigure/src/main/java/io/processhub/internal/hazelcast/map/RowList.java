@@ -16,10 +16,6 @@ public final class RowList extends WireObject<RowList.Content> {
     record Content(List<@Nullable ChildRecord> rows) {
     }
 
-    public RowList() {
-        this(List.of());
-    }
-
     public RowList(List<@Nullable ChildRecord> rows) {
         super(WireType.ROW_LIST, new Content(rows));
     }

@@ -1,6 +1,5 @@
 package io.processhub.internal.hazelcast.map;
 
-import java.util.HashMap;
 import java.util.Map;
 
 import com.hazelcast.map.EntryProcessor;
@@ -18,10 +17,6 @@ public final class StateBackupProcessor extends WireObject<StateBackupProcessor.
         implements EntryProcessor<StateKey, StateEntry, Object> {
 
     record Content(Map<ChildKey, @Nullable StateCopy> changes) {
-    }
-
-    public StateBackupProcessor() {
-        this(new HashMap<>());
     }
 
     public StateBackupProcessor(Map<ChildKey, @Nullable StateCopy> changes) {

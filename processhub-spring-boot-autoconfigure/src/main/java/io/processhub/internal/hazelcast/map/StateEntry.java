@@ -55,10 +55,6 @@ public final class StateEntry implements WireSerializable {
         return this.copy.state();
     }
 
-    static @Nullable StateCopy copyOf(@Nullable StateEntry entry) {
-        return (entry == null) ? null : entry.copy;
-    }
-
     @Override
     public int getClassId() {
         return WireType.STATE.id();

@@ -31,10 +31,6 @@ public final class StateEntryProcessor implements EntryProcessor<StateKey, State
 
     private final Map<ChildKey, @Nullable StateCopy> changes = new HashMap<>();
 
-    public StateEntryProcessor() {
-        this(List.of());
-    }
-
     public StateEntryProcessor(Collection<StateCommand> commands) {
         commands.forEach((command) -> this.commands.put(command.key(), command));
     }
@@ -47,7 +43,8 @@ public final class StateEntryProcessor implements EntryProcessor<StateKey, State
     public @Nullable StateEntry process(Map.Entry<StateKey, StateEntry> entry) {
         ChildKey child = entry.getKey().child();
         StateCommand command = Objects.requireNonNull(this.commands.get(child));
-        StateCopy before = StateEntry.copyOf(entry.getValue());
+        StateEntry stored = entry.getValue();
+        StateCopy before = (stored != null) ? stored.copy() : null;
         StateCopy after = StateCopy.apply(command, before);
         if (after != before) {
             this.changes.put(child, after);
