@@ -79,7 +79,7 @@ final class ExceptionFields {
         }
 
         static Object status(String text) {
-            // Earlier versions write a string such as "404 NOT_FOUND".
+            // A stored reply of an earlier version may have a string: "404 NOT_FOUND".
             return HttpStatusCode.valueOf(Integer.parseInt(text.replaceAll("\\D", "")));
         }
 
