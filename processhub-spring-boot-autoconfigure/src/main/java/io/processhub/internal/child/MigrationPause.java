@@ -103,7 +103,7 @@ public final class MigrationPause {
      */
     boolean handOverOrResume() throws InterruptedException {
         Effect.FreezeChild freeze = this.request;
-        if (freeze == null || !freeze.handover() || !(this.incarnation.state() instanceof HandoverBinding handover)) {
+        if (freeze == null || !(this.incarnation.state() instanceof HandoverBinding handover)) {
             return false;
         }
         HandoverBinding.Result handedOver = handover.handOver();

@@ -130,8 +130,7 @@ final class LocalChildren {
      */
     void freeze(LocalChild child, boolean forced) {
         child.freezing();
-        this.member.outbox()
-            .add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), true, forced));
+        this.member.outbox().add(new Effect.FreezeChild(child.key(), child.startEpoch(), child.incarnation(), forced));
     }
 
     /**

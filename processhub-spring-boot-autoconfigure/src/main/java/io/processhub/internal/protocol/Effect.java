@@ -153,10 +153,9 @@ public sealed interface Effect {
      * {@link CoordinatorInput.MoveRejected} if it continues on this member. A
      * {@link StopChild} for the same instance takes precedence.
      *
-     * @param handover whether to save the state for the child's next instance
      * @param forced whether to proceed even if the child wants to defer the move
      */
-    record FreezeChild(ChildKey key, long epoch, int incarnation, boolean handover, boolean forced) implements Effect {
+    record FreezeChild(ChildKey key, long epoch, int incarnation, boolean forced) implements Effect {
     }
 
     /**

@@ -322,8 +322,7 @@ public final class HostedRange {
             }
             else if (entity.request == Request.NONE) {
                 mark(entity, Request.FREEZE);
-                this.entities.accept(new Effect.FreezeChild(key, entity.epoch, entity.incarnation, freeze.handover(),
-                        freeze.forced()));
+                this.entities.accept(new Effect.FreezeChild(key, entity.epoch, entity.incarnation, freeze.forced()));
             }
         });
         endIfClosed();

@@ -451,7 +451,7 @@ public final class StandaloneChildRunner {
             moved.complete(null);
         }
         latest.incarnation.freezing()
-            .begin(new Effect.FreezeChild(this.key, latest.incarnation.context().epoch(), 1, true, false), () -> {
+            .begin(new Effect.FreezeChild(this.key, latest.incarnation.context().epoch(), 1, false), () -> {
             });
         return moved.copy();
     }

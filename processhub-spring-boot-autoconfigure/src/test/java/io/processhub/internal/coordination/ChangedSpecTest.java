@@ -69,7 +69,6 @@ class ChangedSpecTest {
             .args(new Json("1"));
         change(one, changed);
         Effect.FreezeChild freeze = one.take(Effect.FreezeChild.class).getFirst();
-        assertThat(freeze.handover()).isTrue();
         assertThat(freeze.forced()).isTrue();
         one.receive(new CoordinatorInput.MoveRejected(freeze.key(), freeze.epoch(), freeze.incarnation(), false,
                 "it is too large"));

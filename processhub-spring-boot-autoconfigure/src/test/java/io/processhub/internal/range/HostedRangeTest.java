@@ -71,7 +71,7 @@ class HostedRangeTest {
     }
 
     private void freeze() {
-        this.range.on(new Effect.FreezeChild(RANGE, EPOCH, 1, true, false), this.now);
+        this.range.on(new Effect.FreezeChild(RANGE, EPOCH, 1, false), this.now);
     }
 
     @Test
