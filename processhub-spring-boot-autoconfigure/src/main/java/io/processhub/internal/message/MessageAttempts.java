@@ -55,10 +55,6 @@ final class MessageAttempts {
 
     private static final Duration MAX_TYPE_DELAY = Duration.ofMinutes(1);
 
-    /** The headers that identify a trace in the W3C and B3 formats, without baggage. */
-    private static final Set<String> TRACE_HEADERS = Set.of("traceparent", "tracestate", "b3", "X-B3-TraceId",
-            "X-B3-SpanId", "X-B3-ParentSpanId", "X-B3-Sampled", "X-B3-Flags");
-
     private final MessageDelivery delivery;
 
     private final MessageSettings settings;
@@ -118,10 +114,7 @@ final class MessageAttempts {
      */
     private static Map<String, String> contextOf(StoredMessage message) {
         Map<String, String> context = MessageEncoder.contextOf(message);
-        if (message.dueAt() != 0) {
-            context.keySet().removeAll(TRACE_HEADERS);
-        }
-        return context;
+        return (message.dueAt() != 0) ? TraceHeaders.withoutTrace(context) : context;
     }
 
     Attempted execute(ChildMailbox mailbox, StoredMessage message, long readAt, Turn turn) {

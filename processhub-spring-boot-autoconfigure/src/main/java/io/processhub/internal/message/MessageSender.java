@@ -19,6 +19,7 @@ import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateRow;
 import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.transaction.CallTransaction;
 import io.processhub.internal.transaction.ReactiveTransactions;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -48,7 +49,7 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
         String sender = (running != null) ? running.value() : THREAD_PREFIX + Thread.currentThread().threadId();
         StoredMessage stored = new MessageEncoder(this.json, this.settings.messages().maxSize(), receivers,
                 store::slotOf)
-            .encode(message, sender, this.settings.entities().clock().instant(), this::context);
+            .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));
         requireEncodable(stored);
         requireRoom(stored);
         add(new MessageChange.Send(this.delivery.assignLane(stored, message.group(), message.priority())));
@@ -67,14 +68,25 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
         }
     }
 
-    private Map<String, String> context(StoredMessage.Invocation call) {
+    private Map<String, String> context(StoredMessage.Invocation call, String sender) {
         ChildObserver.ObservedCall observed = this.observer.send(this.hubId, ChildKey.of(call.receiver()),
                 call.method());
         if (observed == null) {
             return Map.of();
         }
         observed.ending().end(null);
-        return observed.context();
+        return continuesLoop(call, sender) ? TraceHeaders.withoutTrace(observed.context()) : observed.context();
+    }
+
+    /**
+     * Return whether a child sends itself a message during one that it has sent to
+     * itself. The trace of such a loop would never end.
+     */
+    private static boolean continuesLoop(StoredMessage.Invocation call, String sender) {
+        UnitOfWork unit = UnitOfWork.current();
+        return unit != null
+                && unit.transaction().trigger() instanceof CallTransaction.Trigger.Delivery(StoredMessage current)
+                && current.sender().equals(sender) && current.call().receiver().equals(call.receiver());
     }
 
     private void requireEncodable(StoredMessage message) {

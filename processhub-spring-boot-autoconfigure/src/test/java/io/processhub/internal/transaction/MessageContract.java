@@ -282,7 +282,7 @@ abstract class MessageContract {
     }
 
     @Test
-    void onlyADelayedMessageStartsANewTrace() throws Refused {
+    void delayedMessageStartsANewTrace() throws Refused {
         Map<String, Map<String, String>> logged = new ConcurrentHashMap<>();
         this.sender.call().plain(script((a) -> {
             MDC.put("tenant", "acme");
@@ -298,6 +298,26 @@ abstract class MessageContract {
         assertThat(logged.get("delayed")).containsEntry("tenant", "acme")
             .containsKey("traceId")
             .doesNotContainEntry("traceId", trace);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = { "durable", "ordinary", "stateless" })
+    void eachFurtherMessageOfAChildToItselfStartsANewTrace(String type) {
+        AccountCluster.Handle poller = this.cluster.create(type);
+        Map<String, String> traces = new ConcurrentHashMap<>();
+        this.hub.send(poller.message((a) -> {
+            traces.put("start", MDC.get("traceId"));
+            a.hub().send(poller.message((b) -> {
+                traces.put("first", MDC.get("traceId"));
+                b.hub().send(poller.message((_) -> traces.put("second", MDC.get("traceId"))));
+                b.hub().send(this.receiver.message((_) -> traces.put("other", MDC.get("traceId"))));
+            }).named("poll"));
+        }));
+        await().until(() -> traces.size() == 4);
+        String trace = traces.get("start");
+        assertThat(traces).containsEntry("first", trace)
+            .containsEntry("other", trace)
+            .doesNotContainEntry("second", trace);
     }
 
     @Test

@@ -1,0 +1,19 @@
+package io.processhub.internal.message;
+
+import java.util.Map;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class TraceHeadersTest {
+
+    @ParameterizedTest
+    @ValueSource(strings = { "traceparent", "tracestate", "b3", "X-B3-TraceId", "x-b3-traceid", "x-b3-spanid" })
+    void traceIsRemovedAndBaggageRemains(String header) {
+        assertThat(TraceHeaders.withoutTrace(Map.of(header, "1", "baggage", "a=b", "tenant", "acme")))
+            .containsOnlyKeys("baggage", "tenant");
+    }
+
+}
