@@ -67,6 +67,7 @@ import io.processhub.internal.store.jdbc.session.SqlExecutor;
 import io.processhub.internal.store.jdbc.session.WritableNodes;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.ReactiveTransactions;
+import io.processhub.internal.transaction.TransactionWatcher;
 import io.processhub.internal.type.SpringChildTypes;
 import io.processhub.runtime.DurableStates;
 import io.processhub.runtime.EntityStore;
@@ -391,6 +392,12 @@ public final class HubBeans {
         HubSettings settings = effectiveSettings();
         SpringChildTypes types = get(SpringChildTypes.class);
         HubNode node = get(HubNode.class);
+        Optional.ofNullable(get(StateSettings.class).store().database())
+            .map(TransactionWatcher::new)
+            .ifPresent((watcher) -> {
+                get(Hooks.class).watchTransactions(watcher);
+                get(ChildSources.class).watchTransactions(watcher);
+            });
         return new LocalHub(settings, this.properties.cluster().weight(), this.properties.cluster().labels(),
                 ApplicationDescription.of(environment(), types, namesOf(ChildSource.class), get(StaticChildren.class)),
                 node.cluster(), new HazelcastRegistryMap(node.hazelcast(), settings.hubId(), mapTimeout()),

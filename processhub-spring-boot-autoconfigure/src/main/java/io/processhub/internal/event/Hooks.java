@@ -44,6 +44,8 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
 
     private volatile List<Registration<?>> registrations = List.of();
 
+    private volatile ThreadContext.@Nullable Owner transactions;
+
     public Hooks(Duration limit) {
         this(limit, EventQueue.CAPACITY);
     }
@@ -52,6 +54,11 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         this.limit = limit;
         this.capacity = capacity;
         this.events = new EventQueue("hooks", capacity, EventQueue.BLOCKED_AFTER);
+    }
+
+    /** Set what watches the transactions of the hooks. */
+    public void watchTransactions(ThreadContext.Owner watcher) {
+        this.transactions = watcher;
     }
 
     @Override
@@ -130,7 +137,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
      * Delivers events to one hook in order, each on a new virtual thread so that no
      * thread-local values carry over. Only one thread at a time calls {@link #deliver}.
      */
-    private static final class Registration<E extends ProcessHubEvent> {
+    private final class Registration<E extends ProcessHubEvent> {
 
         private final Hook<E> hook;
 
@@ -189,7 +196,7 @@ public final class Hooks implements HookRegistry, HubListener, AutoCloseable {
         }
 
         private ProcessHubEvent invoke(ProcessHubEvent event) {
-            ThreadContext.current().withTimeout(CodeTimeout.FIXED).bind();
+            ThreadContext.current().withOwner(Hooks.this.transactions).withTimeout(CodeTimeout.FIXED).bind();
             try {
                 if (!this.cancelled) {
                     this.hook.action().on(this.hook.event().cast(event));

@@ -79,7 +79,7 @@ public record ThreadContext(@Nullable Identity identity, @Nullable Owner owner, 
 
     }
 
-    /** Implemented by {@code transaction.TransactionOwner}. */
+    /** Implemented by {@code TransactionOwner} and {@code TransactionWatcher}. */
     public interface Owner {
 
     }

@@ -15,6 +15,7 @@ import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.ProcessHubOperations;
 import io.processhub.internal.event.HubListener;
+import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.source.ConfiguredChildrenStarter.Starter;
 import io.processhub.internal.type.ChildTypes;
 import io.processhub.runtime.RegistryStore;
@@ -44,6 +45,8 @@ public final class ChildSources implements HubListener {
     private final ConfiguredMembers members = new ConfiguredMembers();
 
     private volatile @Nullable ConfiguredChildrenStarter firstStart;
+
+    private volatile ThreadContext.@Nullable Owner transactions;
 
     private volatile List<SourceLoop> loops = List.of();
 
@@ -85,9 +88,22 @@ public final class ChildSources implements HubListener {
                     this.settings.withoutRemovalLimit(), this.events));
         }
         this.sources.get()
-            .forEach((name, source) -> begun.add(new SourceLoop(name, source, mandates.ofApplication(name), hub,
-                    operations, this.types, this.settings, this.events)));
+            .forEach((name, source) -> begun.add(new SourceLoop(name, watched(source), mandates.ofApplication(name),
+                    hub, operations, this.types, this.settings, this.events)));
         this.loops = List.copyOf(begun);
+    }
+
+    /** Set what watches the transactions of the polls. */
+    public void watchTransactions(ThreadContext.Owner watcher) {
+        this.transactions = watcher;
+    }
+
+    /** Each poll has a thread of its own, so the context need not be restored. */
+    private ChildSource watched(ChildSource source) {
+        return () -> {
+            ThreadContext.current().withOwner(this.transactions).bind();
+            return source.children();
+        };
     }
 
     /** Return a future that completes when the configured children have been started. */

@@ -103,14 +103,19 @@ final class TransactionConnection implements TransactionSynchronization {
      * @return whether it is protected
      */
     static boolean protect(@Nullable TransactionExecution execution) {
-        if (!(ThreadContext.current().owner() instanceof TransactionOwner owner) || execution == null
-                || !TransactionParticipant.isTransactionActive()) {
+        ThreadContext.Owner current = ThreadContext.current().owner();
+        TransactionalStore database = switch (current) {
+            case TransactionOwner child -> child.database();
+            case TransactionWatcher watcher -> watcher.database();
+            case null, default -> null;
+        };
+        if (database == null || execution == null || !TransactionParticipant.isTransactionActive()) {
             return false;
         }
         try {
-            TransactionConnection connection = new TransactionConnection(owner.database(),
+            TransactionConnection connection = new TransactionConnection(database,
                     Objects.requireNonNullElse(ThreadTransactions.resources(), List.of()), execution);
-            if (execution.isReadOnly()) {
+            if (execution.isReadOnly() || !(current instanceof TransactionOwner owner)) {
                 connection.watch();
                 return true;
             }

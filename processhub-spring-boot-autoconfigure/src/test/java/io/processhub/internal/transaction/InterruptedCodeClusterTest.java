@@ -4,14 +4,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
+import io.processhub.ChildSource;
+import io.processhub.ChildSpec;
 import io.processhub.Hook;
 import io.processhub.HookRegistry;
 import io.processhub.HubMessage;
@@ -25,7 +31,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
 
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -46,10 +55,10 @@ class InterruptedCodeClusterTest {
     private final TestDatabase database = TestDatabase.postgres();
 
     private final AccountCluster cluster = new AccountCluster(this.database.url(),
-            "spring.datasource.hikari.maximum-pool-size=30", "spring.datasource.hikari.minimum-idle=0",
-            "processhub.calls.blocked-after=3s", "processhub.calls.on-blocked=interrupt",
-            "processhub.messages.receivers.durable.timeout=4s", "processhub.messages.receivers.stateless.timeout=4s",
-            "processhub.messages.receivers.serial.timeout=10m");
+            List.of(Accounts.class, Source.class), "spring.datasource.hikari.maximum-pool-size=30",
+            "spring.datasource.hikari.minimum-idle=0", "processhub.calls.blocked-after=3s",
+            "processhub.calls.on-blocked=interrupt", "processhub.messages.receivers.durable.timeout=4s",
+            "processhub.messages.receivers.stateless.timeout=4s", "processhub.messages.receivers.serial.timeout=10m");
 
     @AfterAll
     void stop() {
@@ -137,6 +146,74 @@ class InterruptedCodeClusterTest {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void failureThatFollowsALongJoinNamesTheTimeout(CapturedOutput log) {
+        Handle other = this.cluster.create("serial");
+        CompletableFuture<Boolean> response = new CompletableFuture<>();
+        send(other, (_) -> response.join());
+        Consumer<Bean> sql = (a) -> a.jdbc().execute("select pg_sleep(5)");
+        List<Handle> receivers = Stream.generate(() -> this.cluster.create("durable")).limit(3).toList();
+        send(receivers.get(0), onceAfterJoin(sql));
+        Map.of(receivers.get(1), onceAfterJoin((a) -> a.transaction(Propagation.REQUIRED, (_) -> sql.accept(a))),
+                receivers.get(2), onceAfterJoin((_) -> other.call().amounts()))
+            .forEach((to, work) -> this.cluster.hub().send(to.message(work::accept)));
+        String cause = "interrupted after its timeout of 4000 ms (processhub.messages.receivers.<name>.timeout)";
+        for (Handle to : receivers) {
+            await().untilAsserted(() -> assertThat(this.cluster.jdbc()
+                .queryForObject("select last_error from PROCESSHUB_MESSAGE where receiver = ?", String.class, to.id()))
+                .contains(cause));
+        }
+        response.complete(true);
+        // A repeated failure is only summarized.
+        await().untilAsserted(() -> assertThat(log).contains("MessageTimeoutException"));
+    }
+
+    private static Consumer<Bean> onceAfterJoin(Consumer<Bean> work) {
+        AtomicBoolean first = new AtomicBoolean(true);
+        return (a) -> {
+            if (first.getAndSet(false)) {
+                Outlasting.JOIN.awaitInterrupt();
+                work.accept(a);
+            }
+        };
+    }
+
+    @Test
+    void statementOfAnInterruptedHookIsCanceled() {
+        assertCanceled("select pg_sleep(600) as hook", (work) -> {
+            this.cluster.kit()
+                .members()
+                .forEach((member) -> member.bean(HookRegistry.class)
+                    .register(Hook.of("hanging", ProcessHubEvent.class, (_) -> work.run())));
+            this.cluster.create("ordinary");
+        });
+    }
+
+    @Test
+    void statementOfAnInterruptedSourceIsCanceled() {
+        assertCanceled("select pg_sleep(600) as source", (work) -> {
+            this.cluster.kit().members().forEach((member) -> member.bean(Source.class).work.set(work));
+            Thread.startVirtualThread(new FutureTask<>(this.cluster.hub()::refresh, true));
+        });
+    }
+
+    private void assertCanceled(String sql, Consumer<Runnable> trigger) {
+        String running = "select 1 from pg_stat_activity where state = 'active' and query = ?";
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        trigger.accept(() -> {
+            if (thread.complete(Thread.currentThread())) {
+                this.cluster.bean(TransactionTemplate.class)
+                    .executeWithoutResult((_) -> this.cluster.jdbc().execute(sql));
+            }
+        });
+        // On a busy machine, the hub's own interrupt can be the first.
+        await().until(() -> !this.cluster.jdbc().queryForList(running, sql).isEmpty()
+                || (thread.isDone() && !thread.join().isAlive()));
+        thread.join().interrupt();
+        await().until(() -> this.cluster.jdbc().queryForList(running, sql).isEmpty());
+    }
+
+    @Test
     void interruptedReceiverCanPostpone() {
         Handle to = this.cluster.create("serial");
         AtomicInteger runs = new AtomicInteger();
@@ -165,6 +242,18 @@ class InterruptedCodeClusterTest {
         await().during(Duration.ofMillis(600)).until(() -> !interrupted.isDone());
         response.complete(true);
         assertThat(interrupted.join()).isFalse();
+    }
+
+    static class Source implements ChildSource {
+
+        final AtomicReference<Runnable> work = new AtomicReference<>();
+
+        @Override
+        public Stream<ChildSpec> children() {
+            Optional.ofNullable(this.work.get()).ifPresent(Runnable::run);
+            return Stream.empty();
+        }
+
     }
 
     private record Case(String name, Handle child, AtomicInteger returns) {
