@@ -213,7 +213,8 @@ public final class HubMessage {
 
     /**
      * Set the message to send if this one becomes a dead letter, such as a refund. At
-     * most one of the two takes effect.
+     * most one of the two completes. Transactions that the receiver has committed before
+     * it postponed the message remain.
      * <p>
      * A compensated dead letter cannot be retried, and is deleted
      * {@code processhub.durability.key-retention} after it was due.
