@@ -214,6 +214,8 @@ public final class ExecutionMonitor {
         /** Since when a transaction has been ending, if one is. */
         private @Nullable Long endingSince;
 
+        private @Nullable Long pausedAt;
+
         private boolean exceeded;
 
         private boolean closed;
@@ -224,11 +226,26 @@ public final class ExecutionMonitor {
 
         private synchronized void check() {
             long now = ExecutionMonitor.this.clock.nanos();
-            if (!this.closed && now - this.since >= this.timeout
+            if (!this.closed && this.pausedAt == null && now - this.since >= this.timeout
                     && (this.endingSince == null || now - this.endingSince >= this.timeout)) {
                 this.since = now;
                 this.exceeded = true;
                 this.thread.interrupt();
+            }
+        }
+
+        @Override
+        public synchronized void pause() {
+            // A loop of short transactions could be paused at every periodic check.
+            check();
+            this.pausedAt = ExecutionMonitor.this.clock.nanos();
+        }
+
+        @Override
+        public synchronized void resume() {
+            if (this.pausedAt != null) {
+                this.since += ExecutionMonitor.this.clock.nanos() - this.pausedAt;
+                this.pausedAt = null;
             }
         }
 

@@ -15,6 +15,14 @@ public interface CodeTimeout {
         };
     }
 
+    /** Stop counting while a transaction begins, which has a timeout of its own. */
+    default void pause() {
+    }
+
+    /** End a {@link #pause()}, if there is one. */
+    default void resume() {
+    }
+
     /** Return whether this timeout is known to have interrupted the thread. */
     default boolean isExceeded() {
         return false;

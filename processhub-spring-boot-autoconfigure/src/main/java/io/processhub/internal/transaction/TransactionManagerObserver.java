@@ -16,9 +16,11 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.runtime.CodeTimeout;
 import io.processhub.internal.runtime.ConnectionPressure;
 import io.processhub.internal.runtime.ConnectionReserve;
 import io.processhub.internal.runtime.Scheduler;
+import io.processhub.internal.runtime.ThreadContext;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
 
@@ -143,6 +145,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
             UnitOfWork unit = UnitOfWork.current();
             if (unit != null && unit.isCall() && unit.isFenced()) {
                 beginWait();
+                Optional.ofNullable(ThreadContext.current().timeout()).ifPresent(CodeTimeout::pause);
             }
         }
 
@@ -188,6 +191,15 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
 
         @Override
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
+            try {
+                join(transaction, failure);
+            }
+            finally {
+                Optional.ofNullable(ThreadContext.current().timeout()).ifPresent(CodeTimeout::resume);
+            }
+        }
+
+        private void join(TransactionExecution transaction, @Nullable Throwable failure) {
             ThreadTransactions.afterBegin(transaction, failure);
             InterruptGuard.register();
             StateBinding child = UnitOfWork.currentChild();

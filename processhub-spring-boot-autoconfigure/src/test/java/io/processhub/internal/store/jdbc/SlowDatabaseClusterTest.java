@@ -32,7 +32,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceTransactionManagerAutoConfiguration;
+import org.springframework.boot.transaction.autoconfigure.TransactionAutoConfiguration;
 import org.springframework.context.annotation.Import;
+import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -170,6 +174,18 @@ class SlowDatabaseClusterTest {
         await().until(() -> notified.contains("brief"));
     }
 
+    @Test
+    void theBeginningOfATransactionDoesNotCountTowardAReceiversTimeout() {
+        ProcessHubTemplate hub = this.cluster.startHub(Transactions.class,
+                "processhub.messages.receivers.order.timeout=1s", "processhub.messages.receivers.order.max-attempts=1");
+        this.endpoint.delayResponses(Duration.ofMillis(600));
+        hub.send(OrderApi.class, "1", OrderApi::place);
+        await().until(() -> !notified.isEmpty() || this.database.jdbc()
+            .queryForList("select status from PROCESSHUB_MESSAGE", String.class)
+            .contains("DEAD"));
+        assertThat(notified).containsExactly("placed");
+    }
+
     private static HubMessage message(String receiver) {
         return HubMessage.toEntity(TaskApi.class, receiver, TaskApi::notice);
     }
@@ -274,6 +290,28 @@ class SlowDatabaseClusterTest {
         public void destroy() throws InterruptedException {
             Thread.sleep(notified.contains("brief") ? 0 : 6000);
         }
+
+    }
+
+    interface OrderApi {
+
+        void place();
+
+    }
+
+    @HubEntity("order")
+    record Order(State<Integer> count, TransactionTemplate transactions) implements OrderApi {
+        @Override
+        public void place() {
+            this.transactions
+                .executeWithoutResult((_) -> notified.add(Thread.interrupted() ? "interrupted" : "placed"));
+        }
+    }
+
+    @Import(Order.class)
+    @ImportAutoConfiguration({ DataSourceTransactionManagerAutoConfiguration.class,
+            TransactionAutoConfiguration.class })
+    static class Transactions extends Counters.Worker {
 
     }
 
