@@ -168,9 +168,8 @@ class SlowDatabaseClusterTest {
     @Test
     void aMessageReachesAnEntityThatIsPassivatedDuringEachReadOfItsInbox() {
         ProcessHubTemplate hub = this.cluster.startHub(Application.class);
-        hub.entity(BriefApi.class, "brief").touch();
         this.endpoint.delayResponses(Duration.ofMillis(1800));
-        hub.send(BriefApi.class, "brief", BriefApi::notice);
+        hub.entity(BriefApi.class, "brief", CallOptions.defaults().withTimeout(TestApplications.LONG)).remind();
         await().until(() -> notified.contains("brief"));
     }
 
@@ -267,7 +266,7 @@ class SlowDatabaseClusterTest {
 
     interface BriefApi {
 
-        void touch();
+        void remind();
 
         void notice();
 
@@ -275,10 +274,10 @@ class SlowDatabaseClusterTest {
 
     /** Becomes idle sooner than the database responds, and takes longer to end. */
     @HubEntity(value = "brief", idleTimeout = "100ms")
-    static class Brief implements BriefApi, DisposableBean {
-
+    record Brief(ProcessHubTemplate hub) implements BriefApi, DisposableBean {
         @Override
-        public void touch() {
+        public void remind() {
+            this.hub.send(BriefApi.class, "brief", BriefApi::notice);
         }
 
         @Override
@@ -288,7 +287,7 @@ class SlowDatabaseClusterTest {
 
         @Override
         public void destroy() throws InterruptedException {
-            Thread.sleep(notified.contains("brief") ? 0 : 6000);
+            Thread.sleep(notified.contains("brief") ? 0 : 8000);
         }
 
     }
