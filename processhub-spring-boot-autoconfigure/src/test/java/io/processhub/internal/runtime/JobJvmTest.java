@@ -42,6 +42,8 @@ class JobJvmTest {
                 }
                 LockSupport.parkNanos(10_000_000);
             }
+            // The job may have continued before this thread saw it wait.
+            ballast = null;
             System.out.println("The job has continued");
         }
 
