@@ -55,7 +55,8 @@ import org.springframework.util.unit.DataSize;
  * @param maxStateMemory Heap that active entities and states in memory may occupy on one
  * member. Defaults to half of the maximum heap size.
  * @param saveTimeout Maximum time to wait for the confirmation of a saved state or alarm,
- * and for loading an entity. Defaults to 95% of processhub.cluster.silence-timeout.
+ * and for loading an entity. Defaults to 95% of processhub.cluster.silence-timeout. With
+ * that default, a write may take longer while the database keeps responding.
  * @param maxActiveEntities Number of active entities on one member above which the least
  * recently used ones are passivated.
  * @param maxConcurrentAlarms Number of alarms that one member runs at once. Keep it below
