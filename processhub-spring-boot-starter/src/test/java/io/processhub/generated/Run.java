@@ -139,9 +139,10 @@ final class Run implements AutoCloseable {
         properties.add("processhub.messages.receivers.hanging.timeout="
                 + this.plan.latency().multipliedBy(ROUND_TRIPS_PER_TURN).plusSeconds(1).toMillis() + "ms");
         // This timeout must not interrupt the method's statements, even on a busy
-        // machine.
+        // machine. It must also end before the transaction's idle timeout of 30 s.
         properties.add("processhub.messages.receivers.outlasting.timeout="
-                + this.plan.latency().multipliedBy(2L * ROUND_TRIPS_PER_TURN).plusSeconds(3).toMillis() + "ms");
+                + this.plan.delay(Delay.Of.DATABASE).multipliedBy(ROUND_TRIPS_PER_TURN).plusSeconds(3).toMillis()
+                + "ms");
         if (this.plan.has(Crowd.MANY_GROUPS)) {
             properties.addAll(List.of("processhub.messages.receivers.grouped.max-concurrent=20",
                     "processhub.messages.receivers.grouped.max-concurrent-per-group=1"));
