@@ -54,6 +54,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.TransientDataAccessException;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -361,7 +362,7 @@ class ManagedDatabaseClusterTest {
             JdbcTemplate onFirst = new JdbcTemplate(new DriverManagerDataSource(toFirst.url()));
             book(account, onFirst, 1, () -> {
                 endpoint.switchTo(second.url());
-                onFirst.queryForList(SESSIONS, Long.class).forEach((id) -> onFirst.execute("kill " + id));
+                onFirst.queryForList(SESSIONS, Long.class).forEach((id) -> killIfPresent(onFirst, id));
                 await().until(() -> second.jdbc().queryForList(SESSIONS).size() > 1);
                 onFirst.execute("do sleep(8)");
             });
@@ -416,6 +417,15 @@ class ManagedDatabaseClusterTest {
                 .update("insert into PROCESSHUB_STATE (hub_id, child_key, start_id, epoch, version, content) values ('@writers/default', 'killed', 0, 0, ?, 'former node')",
                         System.currentTimeMillis());
             cluster.startHub(Counters.Worker.class, "test.database=" + second);
+        }
+    }
+
+    private static void killIfPresent(JdbcTemplate jdbc, long session) {
+        try {
+            jdbc.execute("kill " + session);
+        }
+        catch (UncategorizedSQLException ex) {
+            assertThat(ex.getSQLException().getErrorCode()).as("the code of an unknown session").isEqualTo(1094);
         }
     }
 
