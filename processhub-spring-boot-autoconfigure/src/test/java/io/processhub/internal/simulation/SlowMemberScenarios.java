@@ -151,7 +151,9 @@ final class SlowMemberScenarios {
     static void helloOfReturningMemberLate(ScenarioCluster stage) {
         ChildKey key = stage.child(stage.b(), stage.a());
         stage.simulation().sides().split(List.of(stage.b()), 5, 10);
-        stage.advance(15_000);
+        // The simulation merges the maps before it announces the node, so no periodic
+        // scan may be due then.
+        stage.advance(12_000);
         stage.start(key, stage.b());
         stage.awaitActive(key, stage.b());
         stage.simulation()
