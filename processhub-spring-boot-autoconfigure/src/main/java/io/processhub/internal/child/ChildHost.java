@@ -2,7 +2,6 @@ package io.processhub.internal.child;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -19,6 +18,7 @@ import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.StateOffers;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.TransactionOwner;
 import io.processhub.internal.type.ChildTypes;
@@ -41,8 +41,8 @@ public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers t
         ExecutionMonitor monitor = new ExecutionMonitor(ExecutionSettings.DEFAULT);
         return new ChildHost(types, checkpoints, new ChildTimers(checkpoints.entities()), monitor,
                 new HubContext("test", redundancy, ChildObserver.NONE, new ShutdownFlag()),
-                new Outputs(returnedCalls, (_, _) -> {
-                }, ChildHost::ignore, ChildHost::ignore), new Supervisor(ChildHost::ignore, lease, Deletions.NONE,
+                new Outputs(returnedCalls, StateOffers.NONE, ChildHost::ignore, ChildHost::ignore),
+                new Supervisor(ChildHost::ignore, lease, Deletions.NONE,
                         new MemberWork(monitor, Duration.ofMinutes(10))::track));
     }
 
@@ -87,7 +87,7 @@ public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers t
      * @param events receives events to publish to the application
      * @param deliveries makes a child execute its stored messages; must not block
      */
-    public record Outputs(Consumer<List<IncomingCall>> returnedCalls, BiConsumer<ChildKey, byte[]> stateOffers,
+    public record Outputs(Consumer<List<IncomingCall>> returnedCalls, StateOffers stateOffers,
             Consumer<ProcessHubEvent> events, Consumer<ChildKey> deliveries) {
     }
 

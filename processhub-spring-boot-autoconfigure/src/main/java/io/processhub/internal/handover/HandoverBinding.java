@@ -2,9 +2,7 @@ package io.processhub.internal.handover;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
-import io.processhub.ChildKey;
 import io.processhub.ChildStateException;
 import io.processhub.Handover;
 import io.processhub.internal.logging.EscapingLogger;
@@ -14,6 +12,7 @@ import io.processhub.internal.state.CheckpointWriter;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.ChildState.Access;
 import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.state.StateOffers;
 import io.processhub.internal.state.StateOwner;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -183,23 +182,23 @@ public final class HandoverBinding extends AlarmBinding {
      * surviving one can merge it. Does nothing unless the bean overrides
      * {@link Handover#merge}.
      */
-    public void offer(BiConsumer<ChildKey, byte[]> offers) {
+    public void offer(StateOffers offers) {
         if (!this.bean.merges() || !seal()) {
             return;
         }
         Thread.interrupted();
         try {
-            byte[] exported = this.bean.export();
-            // Merging would bring back the state of a deleted entity or a stopped child.
-            CompletableFuture<Boolean> ended = state().writer().isEndedElsewhere().toCompletableFuture();
-            if (!(ChildTraits.of(key()).stateOutlivesRecord() ? ended : ended.exceptionally((_) -> false)).join()) {
-                offers.accept(key(), exported);
-            }
+            offers.offer(key(), this.bean.export(), this::isEndedElsewhere);
         }
         catch (RuntimeException | InterruptedException ex) {
             log.warn("Failed to export the state of the duplicate instance of child {}; its state is lost: {}", key(),
                     FailureText.of(ex));
         }
+    }
+
+    private boolean isEndedElsewhere() {
+        CompletableFuture<Boolean> ended = state().writer().isEndedElsewhere().toCompletableFuture();
+        return (ChildTraits.of(key()).stateOutlivesRecord() ? ended : ended.exceptionally((_) -> false)).join();
     }
 
     /** Merge the state of a stopped instance into the bean, and checkpoint the result. */

@@ -30,6 +30,7 @@ import io.processhub.internal.range.EntityEvents;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.state.Checkpoints;
+import io.processhub.internal.state.StateOffers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +97,8 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
         return new ChildHost(this.setup.types(), this.checkpoints, timers, monitor,
                 new ChildHost.HubContext(this.setup.hubId(), this.member.view().ownership().redundancy(),
                         this.setup.observer(), new ShutdownFlag()),
-                new ChildHost.Outputs(this.incoming::returnCalls, this.calls::merge, this.setup.listener(),
+                new ChildHost.Outputs(this.incoming::returnCalls,
+                        new StateOffers(this::mayBeMerging, this.calls::merge), this.setup.listener(),
                         this.delivery::deliver),
                 new ChildHost.Supervisor(this::onChildInput, this.member.lease(), Deletions.NONE,
                         this.runningWork::track));
@@ -112,6 +114,11 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 events, reactivation, this.member.background());
         return new EntityRequests(this.member.locator(), this.member.requests(), ranges,
                 new EntityDirectory(rules, ranges, this.threads, events, this.setup.cluster()), reactivation, starts);
+    }
+
+    /** A node introduces itself after its merge. A member that leaves cannot wait. */
+    private boolean mayBeMerging() {
+        return this.member.gate().isOpen() && (this.setup.cluster().isMerging() || !knowsAllNodes());
     }
 
     private boolean isQuiet() {
