@@ -86,6 +86,9 @@ final class Journal {
     }
 
     private void readNewEntries() {
+        if (this.file.toFile().length() == this.position) {
+            return;
+        }
         try (RandomAccessFile in = new RandomAccessFile(this.file.toFile(), "r")) {
             byte[] added = new byte[(int) (in.length() - this.position)];
             in.seek(this.position);

@@ -286,8 +286,12 @@ final class Run implements AutoCloseable {
 
     void await(String description, Duration bound, BooleanSupplier condition) {
         Instant begin = Instant.now();
+        Instant deadline = begin.plus(bound);
         while (!condition.getAsBoolean()) {
-            assertInTime(description, begin, bound);
+            // The check reads the whole journal, on the members' processors.
+            if (Instant.now().isAfter(deadline)) {
+                deadline = assertInTime(description, begin, bound);
+            }
             this.failure.getNow(null);
             Worker.waitIf(true, Duration.ofMillis(100));
         }
@@ -331,13 +335,19 @@ final class Run implements AutoCloseable {
     /**
      * Fail if a step has taken longer than its bound. The time during which a slow method
      * or an event may delay it does not count.
+     * @return the earliest time at which the step can be late
      */
-    void assertInTime(String description, Instant begin, Duration bound) {
+    Instant assertInTime(String description, Instant begin, Duration bound) {
         Instant since = Collections.max(List.of(begin, this.calmSince));
         Instant now = Instant.now();
-        if (since.isBefore(now.minus(bound)) && this.audit.timeWithoutSlowWork(since, now).compareTo(bound) > 0) {
+        if (!since.isBefore(now.minus(bound))) {
+            return now;
+        }
+        Duration remaining = bound.minus(this.audit.timeWithoutSlowWork(since, now));
+        if (remaining.isNegative()) {
             throw new AssertionError("Expected within " + bound + " after " + since + ": " + description);
         }
+        return now.plus(remaining);
     }
 
     void join() throws IOException {
