@@ -102,14 +102,15 @@ final class Architecture {
         table.put("query", with(table.get("transaction"), "handover"));
         table.put("mailbox", with(table.get("transaction"), "monitor", "chain", "transaction"));
         table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
-        table.put("message", with(table.get("entity"), "entity"));
+        table.put("message.limit", List.of("", "protocol", "runtime", "store", "state", "mailbox"));
+        table.put("message", with(table.get("entity"), "entity", "message.limit"));
         table.put("child", with(table.get("mailbox"), "restart", "handover", "mailbox", "entity"));
         table.put("range", with(table.get("child"), "registry", "event", "child"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "transaction", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "chain", "type", "event"));
         table.put("hub",
                 with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "store", "json", "type", "state",
-                        "event", "monitor", "transaction", "mailbox", "entity", "message", "query", "child", "range",
+                        "event", "monitor", "transaction", "mailbox", "entity", "message", "message.limit", "query", "child", "range",
                         "call", "source"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime", "store"));
         table.put("hazelcast.tls", List.of("", "runtime"));
@@ -129,9 +130,9 @@ final class Architecture {
         table.put("cloud", List.of("", "runtime", "hub"));
         table.put("schedule", List.of("", "protocol", "runtime", "store", "type", "monitor", "chain", "hub"));
         table.put("metrics", List.of("", "restart", "runtime", "store", "type", "state", "monitor", "mailbox", "entity",
-                "message", "hub", "schedule"));
+                "message", "message.limit", "hub", "schedule"));
         table.put("actuate", List.of("", "restart", "runtime", "store", "state", "protocol", "monitor", "mailbox",
-                "entity", "message", "query", "hub", "schedule", "metrics"));
+                "entity", "message", "message.limit", "query", "hub", "schedule", "metrics"));
         table.replaceAll((_, used) -> used.contains("runtime") ? with(used, "logging") : used);
         table.replaceAll((name, used) -> Set.of("", "time", "size").contains(name) ? used : with(used, "time", "size"));
         table.put("autoconfigure.properties", List.copyOf(table.keySet()));
@@ -326,7 +327,7 @@ final class Architecture {
      */
     static ArchRule applicationCodeRunsOnIsolatedThreads() {
         return noClasses()
-            .that(in(List.of("child", "mailbox", "handover", "transaction", "entity", "message", "call", "event",
+            .that(in(List.of("child", "mailbox", "handover", "transaction", "entity", "message", "message.limit", "call", "event",
                     "source", "state", "store", "type", "hub")))
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(

@@ -13,7 +13,7 @@ import io.processhub.Quorum;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.hub.Vitals;
-import io.processhub.internal.message.MessageLimits;
+import io.processhub.internal.message.limit.MessageLimits;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.runtime.TlsStatus;
 import io.processhub.internal.time.Time;

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import io.processhub.MemberId;
 import io.processhub.internal.coordination.HubCoordinator;
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.message.MessageLimits;
+import io.processhub.internal.message.limit.MessageLimits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.Message;

@@ -32,7 +32,7 @@ final class CallerTransaction implements TransactionSynchronization {
      */
     private static final Size MAX_NOTIFIED = Size.of("CallerTransaction.MAX_NOTIFIED", 1000);
 
-    private final Map<Object, MessageDelivery.Notice> notices = new LinkedHashMap<>();
+    private final Map<Object, MessageCommits.Notice> notices = new LinkedHashMap<>();
 
     private final MessageDelivery delivery;
 
@@ -61,7 +61,7 @@ final class CallerTransaction implements TransactionSynchronization {
         transaction.late = true;
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
                 && transaction.notices.size() < MAX_NOTIFIED.get()) {
-            MessageDelivery.Notice notice = delivery.noticeOf(message);
+            MessageCommits.Notice notice = delivery.commits().noticeOf(message);
             transaction.notices.putIfAbsent(notice.subject(), notice);
         }
     }
@@ -137,7 +137,7 @@ final class CallerTransaction implements TransactionSynchronization {
             if (this.late || joinedEnded) {
                 this.shared.commitLateChanges();
             }
-            this.notices.values().forEach(this.delivery::announce);
+            this.notices.values().forEach(this.delivery.commits()::announce);
         }
         else {
             // Closes a connection to a former primary.

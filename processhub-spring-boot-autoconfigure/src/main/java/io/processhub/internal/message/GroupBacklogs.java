@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
+import io.processhub.internal.message.limit.Census;
+import io.processhub.internal.message.limit.Flow;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;

@@ -13,6 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
+import io.processhub.internal.message.limit.Flow;
+import io.processhub.internal.message.limit.Lanes;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.MessageStore.Head;
@@ -25,7 +27,7 @@ import io.processhub.internal.store.StoredMessage;
  * Methods block. Thread-safe.
  */
 record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<ChildKey, String> types,
-        MessagePauses pauses) {
+        MessagePauses pauses) implements Lanes {
 
     /**
      * The first page of an inbox is small, because many are read at once and the size of
@@ -37,16 +39,26 @@ record Inboxes(Supplier<MessageStore> stores, InstantSource clock, Function<Chil
     record Page(List<StoredMessage> messages, boolean more, long readAt) {
     }
 
-    MessageStore store() {
+    @Override
+    public MessageStore store() {
         return this.stores.get();
     }
 
-    long now() {
+    @Override
+    public long now() {
         return this.clock.millis();
     }
 
-    String typeOf(ChildKey receiver) {
+    @Override
+    public String typeOf(ChildKey receiver) {
         return this.types.apply(receiver);
+    }
+
+    @Override
+    public Predicate<Flow> paused(String limit, boolean recent) {
+        PauseSet known = recent ? this.pauses.current() : this.pauses.known();
+        long now = now();
+        return (flow) -> known.holds(flow.type(), limit, flow.lane().groupKey(), now);
     }
 
     /** Return the first messages, whether or not they are paused. */

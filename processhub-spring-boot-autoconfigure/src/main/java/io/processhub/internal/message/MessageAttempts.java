@@ -55,7 +55,9 @@ final class MessageAttempts {
 
     private static final Duration MAX_TYPE_DELAY = Duration.ofMinutes(1);
 
-    private final MessageDelivery delivery;
+    private final MessageCommits commits;
+
+    private final MessageStalls stalls;
 
     private final MessageSettings settings;
 
@@ -69,11 +71,28 @@ final class MessageAttempts {
 
     private final Map<Event, LongAdder> counts = new ConcurrentHashMap<>();
 
-    MessageAttempts(MessageDelivery delivery, MessageSettings settings, ValueJson json, Inboxes inboxes) {
-        this.delivery = delivery;
+    /**
+     * The receivers that have a turn. While a deployment adds or removes a limit, an
+     * ordinary and a limited turn could otherwise execute the same message.
+     */
+    private final Set<ChildKey> executing = ConcurrentHashMap.newKeySet();
+
+    MessageAttempts(MessageCommits commits, MessageSettings settings, ValueJson json, Inboxes inboxes,
+            MessageStalls stalls) {
+        this.commits = commits;
+        this.stalls = stalls;
         this.settings = settings;
         this.json = json;
         this.inboxes = inboxes;
+    }
+
+    /** Begin a receiver's turn, and return {@code false} if it has one already. */
+    boolean beginTurn(ChildKey receiver) {
+        return this.executing.add(receiver);
+    }
+
+    void endTurn(ChildKey receiver) {
+        this.executing.remove(receiver);
     }
 
     LongAdder count(Event event) {
@@ -93,7 +112,7 @@ final class MessageAttempts {
      * The delay grows with the wait, so that a large backlog causes few writes.
      */
     boolean awaitType(ChildKey receiver) {
-        this.delivery.stalls().progressed(receiver);
+        this.stalls.progressed(receiver);
         Outcome outcome = new Outcome(Verdict.UNSUPPORTED,
                 "no member defines the type '" + this.inboxes.typeOf(receiver) + "'");
         List<StoredMessage> page = this.inboxes.read(receiver, Inboxes.SMALL_PAGE);
@@ -130,7 +149,7 @@ final class MessageAttempts {
     private boolean isWanted(StoredMessage message) {
         boolean wanted = this.inboxes.store().exists(message);
         if (!wanted && message.isRunningCopy()) {
-            this.delivery.commit(List.of(new MessageChange.Consume(message)));
+            this.commits.commit(List.of(new MessageChange.Consume(message)));
         }
         return wanted;
     }
@@ -140,7 +159,7 @@ final class MessageAttempts {
      * follow.
      */
     boolean settle(StoredMessage message, Outcome outcome) {
-        this.delivery.stalls().progressed(message.receiver());
+        this.stalls.progressed(message.receiver());
         int attempts = message.attempts() + 1;
         if (outcome.verdict() == Verdict.DONE) {
             count(Event.DELIVERED).increment();
@@ -168,7 +187,7 @@ final class MessageAttempts {
         }
         boolean abandoned = outcome.verdict() == Verdict.ABANDONED;
         if (abandoned
-                || isWanted(message) && this.delivery.commit(DeliveryRules.bury(message, outcome.cause(), now()))) {
+                || isWanted(message) && this.commits.commit(DeliveryRules.bury(message, outcome.cause(), now()))) {
             boolean compensated = !abandoned && message.compensation() != null;
             count(compensated ? Event.COMPENSATED : Event.DEAD).increment();
             if (!compensated) {
@@ -184,13 +203,13 @@ final class MessageAttempts {
         return this.retryWrites.run(() -> {
             long time = now() + delay.toMillis();
             this.inboxes.store().retryAt(message, time, attempts, outcome.cause());
-            this.delivery.rescheduled(message, time);
+            this.commits.rescheduled(message, time);
             return false;
         });
     }
 
     void report(ChildKey receiver, Throwable failure) {
-        this.delivery.stalls().failed(FailureText.withRoot(failure));
+        this.stalls.failed(FailureText.withRoot(failure));
         warn("Failed to process the messages of child {}; will retry: {}", "could not process their messages", receiver,
                 FailureText.withRoot(failure));
     }
@@ -229,7 +248,7 @@ final class MessageAttempts {
             this.turn = turn;
             this.readAt = readAt;
             this.attempt = MessageAttempt.of(message.runningCopy(), MessageAttempts.this.json, contextOf(message),
-                    MessageAttempts.this.delivery, this::begin,
+                    MessageAttempts.this.commits, this::begin,
                     MessageAttempts.this.settings.timeoutOf(MessageAttempts.this.inboxes.typeOf(message.receiver())));
         }
 
@@ -243,12 +262,12 @@ final class MessageAttempts {
                         : !this.message.isNamed() && now() - this.readAt < MAX_UNCHECKED.toMillis()
                                 || isWanted(this.message);
                 if (this.begun) {
-                    MessageAttempts.this.delivery.stalls().runs(this.message.receiver(), this.attempt.outcome());
+                    MessageAttempts.this.stalls.runs(this.message.receiver(), this.attempt.outcome());
                     this.turn.started();
                 }
                 else {
                     if (this.message.needsRunningCopy()) {
-                        MessageAttempts.this.delivery.stalls()
+                        MessageAttempts.this.stalls
                             .failed("a transaction is replacing or canceling a named message to child "
                                     + this.message.receiver());
                     }

@@ -4,45 +4,43 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
-import io.processhub.HubMessage;
 import io.processhub.ProcessHubException;
-import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.MessageAttempt.Outcome;
 import io.processhub.internal.mailbox.MessageAttempt.Verdict;
 import io.processhub.internal.message.MessageAttempts.Attempted;
+import io.processhub.internal.message.limit.LimitedTurns;
+import io.processhub.internal.message.limit.Members;
+import io.processhub.internal.message.limit.MessageLimits;
+import io.processhub.internal.message.limit.Permits;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.state.StateSettings;
-import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StatementLimit;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
-import io.processhub.internal.transaction.MessageOutbox;
 import io.processhub.internal.transaction.UnitOfWork;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notifies the receivers of messages, and gives this member's children their turns. The
- * turns under a limit come from a {@link LimitDispatcher} instead. Thread-safe.
+ * Assembles the parts that deliver messages, and executes the turns of the receivers
+ * without a limit. {@link LimitedTurns} has the others. Thread-safe.
  */
-public final class MessageDelivery implements MessageOutbox {
+public final class MessageDelivery {
 
     private static final Size MEDIUM_PAGE = Size.of("MessageDelivery.MEDIUM_PAGE", 8);
 
@@ -52,8 +50,6 @@ public final class MessageDelivery implements MessageOutbox {
 
     /** How long a receiver executes messages before others get their turn. */
     private static final long TURN = Duration.ofMillis(200).toNanos();
-
-    private static final Size MAX_REMINDERS = Size.of("MessageDelivery.MAX_REMINDERS", 10_000);
 
     private final StateSettings settings;
 
@@ -77,22 +73,7 @@ public final class MessageDelivery implements MessageOutbox {
 
     private final BacklogLimit backlogLimit;
 
-    /**
-     * When to read some inboxes again. Polling is slow to find a retry within a large
-     * backlog.
-     */
-    private final Map<ChildKey, Long> reminders = new ConcurrentHashMap<>();
-
-    /**
-     * The receivers that have a turn. While a deployment adds or removes a limit, an
-     * ordinary and a limited turn could otherwise execute the same message.
-     */
-    private final Set<ChildKey> executing = ConcurrentHashMap.newKeySet();
-
-    /** Runs apart from the poll, which can take long. */
-    private final Job retries = Job
-        .onDemand(DueWork.INTERVAL.dividedBy(2), "queue the retries of messages", this::queueRetries)
-        .blocking();
+    private final MessageCommits commits;
 
     private final StatementLimit connections = new StatementLimit();
 
@@ -112,14 +93,17 @@ public final class MessageDelivery implements MessageOutbox {
         this.view = members.view();
         this.queue = new ReceiverQueue(background, receivers, (receiver, task) -> takeTurn(receiver, task::renew));
         this.limits = new MessageLimits(settings.messages(), members, this::inboxes);
-        Supplier<MessageStore> store = () -> requireDatabase().messages();
+        Supplier<MessageStore> store = () -> MessageCommits.requireDatabase(settings).messages();
         InstantSource clock = settings.entities().clock();
         this.inboxes = new Inboxes(store, clock, receivers.locator()::typeOf,
                 new MessagePauses(store, clock, this.limits::current));
-        this.attempts = new MessageAttempts(this, settings.messages(), json, this.inboxes);
+        this.commits = new MessageCommits(settings, this.inboxes, this.limits, this.queue);
         Permits permits = new Permits(members, members.cluster().texts());
-        this.limitedTurns = new LimitedTurns(this, members, receivers, permits);
         this.stalls = new MessageStalls(receivers, this.inboxes, this.limits, permits);
+        this.attempts = new MessageAttempts(this.commits, settings.messages(), json, this.inboxes, this.stalls);
+        this.limitedTurns = new LimitedTurns(this.limits,
+                new LimitedAttempts(receivers, this.inboxes, this.attempts, this.limits, this.queue), members,
+                this.inboxes, permits);
         this.groups = new GroupBacklogs(this.limits.census(), this.inboxes);
         int limit = settings.messages().maxBacklog();
         this.backlogLimit = new BacklogLimit(limit,
@@ -151,8 +135,8 @@ public final class MessageDelivery implements MessageOutbox {
         return this.inboxes.typeOf(receiver);
     }
 
-    Set<ChildKey> executing() {
-        return this.executing;
+    MessageCommits commits() {
+        return this.commits;
     }
 
     Inboxes inboxes() {
@@ -164,7 +148,7 @@ public final class MessageDelivery implements MessageOutbox {
     }
 
     public List<Job> jobs() {
-        return List.of(this.limitedTurns.job(), this.retries);
+        return List.of(this.limitedTurns.job(), this.commits.job());
     }
 
     /** Handle a message from another member, or from this one, without blocking. */
@@ -185,7 +169,6 @@ public final class MessageDelivery implements MessageOutbox {
         return this.backlogLimit;
     }
 
-    @Override
     public @Nullable TransactionalStore database() {
         return this.settings.store().database();
     }
@@ -195,14 +178,7 @@ public final class MessageDelivery implements MessageOutbox {
      * @throws ProcessHubException if there is none
      */
     public TransactionalStore requireDatabase() {
-        TransactionalStore database = database();
-        if (database == null || !database.checkInstalled()) {
-            throw new ProcessHubException("Messages are unavailable, because " + ((database != null)
-                    ? TransactionalStore.NOT_INSTALLED
-                    : "they need a database. Set processhub.durability.store to jdbc; an embedded H2 database is enough to try them")
-                    + ".");
-        }
-        return database;
+        return MessageCommits.requireDatabase(this.settings);
     }
 
     /**
@@ -231,90 +207,13 @@ public final class MessageDelivery implements MessageOutbox {
      * Commit changes by themselves, and return whether the consumed messages still
      * existed.
      */
-    public boolean commit(List<MessageChange> given) {
-        List<MessageChange> changes = given.stream()
-            .map((change) -> (change instanceof MessageChange.Send(StoredMessage message)
-                    && message.lane().equals(Lane.NONE)) ? new MessageChange.Send(
-                            assignLane(message, MessageEncoder.groupOf(message), MessageEncoder.priorityOf(message)))
-                            : change)
-            .toList();
-        boolean applied = requireDatabase().commitMessages(changes);
-        if (applied) {
-            committed(changes);
-        }
-        return applied;
-    }
-
-    @Override
-    public void committed(List<MessageChange> changes) {
-        for (MessageChange change : changes) {
-            if (change instanceof MessageChange.Send(StoredMessage message)
-                    && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= now()) {
-                announce(noticeOf(message));
-            }
-            else if (change instanceof MessageChange.Restore(StoredMessage message)) {
-                this.inboxes.store().restored(message);
-            }
-        }
-    }
-
-    StoredMessage assignLane(StoredMessage message, @Nullable String group, HubMessage.Priority priority) {
-        return message.in(this.inboxes.store().laneOf(typeOf(message.receiver()), priority, group));
-    }
-
-    /**
-     * What to announce after the commit of a due message.
-     *
-     * @param subject the receiver, or the {@link Flow} if that has a limit
-     */
-    record Notice(Object subject, long time) {
-    }
-
-    Notice noticeOf(StoredMessage message) {
-        String type = typeOf(message.receiver());
-        return new Notice((this.limits.of(type) != null) ? new Flow(type, message.lane()) : message.receiver(),
-                message.readyAt());
-    }
-
-    void announce(Notice notice) {
-        if (notice.subject() instanceof Flow(String type, Lane lane)) {
-            this.limits.hint(new LimitMessage.Hint(type, lane.value(), notice.time(), null));
-        }
-        else {
-            deliver((ChildKey) notice.subject());
-        }
-    }
-
-    /** Record that a message is attempted again at a time. */
-    void rescheduled(StoredMessage message, long time) {
-        if (!message.lane().equals(Lane.NONE) && noticeOf(message).subject() instanceof Flow flow) {
-            announce(new Notice(flow, time));
-        }
-        else {
-            remind(message.receiver(), time);
-        }
+    public boolean commit(List<MessageChange> changes) {
+        return this.commits.commit(changes);
     }
 
     /** Make a child execute its due messages, without blocking. */
     public void deliver(ChildKey receiver) {
         this.queue.addFresh(receiver);
-    }
-
-    private void remind(ChildKey receiver, long time) {
-        if (this.reminders.size() < MAX_REMINDERS.get()) {
-            this.reminders.merge(receiver, time, Math::min);
-            this.retries.wake();
-        }
-    }
-
-    private boolean queueRetries() {
-        long now = now();
-        this.reminders.forEach((receiver, time) -> {
-            if (time <= now && this.reminders.remove(receiver, time)) {
-                this.queue.addToBacklog(receiver);
-            }
-        });
-        return !this.reminders.isEmpty();
     }
 
     /**
@@ -323,8 +222,8 @@ public final class MessageDelivery implements MessageOutbox {
      */
     private boolean takeTurn(ChildKey receiver, BooleanSupplier mayContinue) {
         boolean limited = this.limits.of(typeOf(receiver)) != null;
-        if (!limited && !this.executing.add(receiver)) {
-            remind(receiver, now());
+        if (!limited && !this.attempts.beginTurn(receiver)) {
+            this.commits.remind(receiver, now());
             return false;
         }
         try {
@@ -358,7 +257,7 @@ public final class MessageDelivery implements MessageOutbox {
         }
         finally {
             if (!limited) {
-                this.executing.remove(receiver);
+                this.attempts.endTurn(receiver);
             }
         }
     }
@@ -388,7 +287,7 @@ public final class MessageDelivery implements MessageOutbox {
                         ? new Attempted(message, outcome) : attempt.apply(message, page.readAt());
                 outcome = result.outcome();
                 if (outcome.verdict() == Verdict.INTERRUPTED) {
-                    remind(message.receiver(), now());
+                    this.commits.remind(message.receiver(), now());
                     return false;
                 }
                 if (!this.attempts.settle(result.message(), outcome)) {

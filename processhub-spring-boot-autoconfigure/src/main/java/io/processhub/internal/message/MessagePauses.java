@@ -19,6 +19,8 @@ import io.processhub.MessageSelector;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogThrottle;
+import io.processhub.internal.message.limit.ClusterLimits;
+import io.processhub.internal.message.limit.Flow;
 import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.PauseStore;

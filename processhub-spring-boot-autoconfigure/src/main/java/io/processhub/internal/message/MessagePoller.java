@@ -18,6 +18,9 @@ import java.util.stream.Collectors;
 import io.processhub.ChildKey;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.message.limit.Census;
+import io.processhub.internal.message.limit.ClusterLimits;
+import io.processhub.internal.message.limit.Flow;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
@@ -234,7 +237,7 @@ public final class MessagePoller implements DueWork.Source {
             else if (!held.get().test(flow)) {
                 others.add(message.receiver());
             }
-            else if (this.paused.size() < FairQueue.MAX_LANES) {
+            else if (this.paused.size() < Census.MAX_FLOWS) {
                 this.paused.add(flow);
             }
         }

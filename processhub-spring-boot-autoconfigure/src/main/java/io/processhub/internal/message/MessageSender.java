@@ -52,7 +52,7 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
             .encode(message, sender, this.settings.entities().clock().instant(), (call) -> context(call, sender));
         requireEncodable(stored);
         requireRoom(stored);
-        add(new MessageChange.Send(this.delivery.assignLane(stored, message.group(), message.priority())));
+        add(new MessageChange.Send(this.delivery.commits().assignLane(stored, message.group(), message.priority())));
         return stored.id();
     }
 
@@ -63,7 +63,7 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
 
     private void add(MessageChange change) {
         ReactiveTransactions.requireNone();
-        if (!UnitOfWork.addToCurrent(change, this.delivery)) {
+        if (!UnitOfWork.addToCurrent(change, this.delivery.commits())) {
             CallerTransaction.add(change, this.delivery);
         }
     }

@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.message.limit.MessageLimits;
+import io.processhub.internal.message.limit.Permits;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.runtime.RecentFailure;

@@ -7,9 +7,6 @@
  * <li>The receiver reads its own messages from the database. A sender only notifies it,
  * with an ordinary call. The child's single instance thus orders its messages, and a lost
  * or repeated notification is harmless.</li>
- * <li>Under a limit, one member decides the order ({@link FairQueue}), but the receiver's
- * member takes the permit ({@link Permits}). Fairness needs one view of all groups, and
- * the limit must hold when that member is lost.</li>
  * <li>Consuming a message and making it a dead letter both delete its row, so at most one
  * of a message and its compensation takes effect.</li>
  * </ul>

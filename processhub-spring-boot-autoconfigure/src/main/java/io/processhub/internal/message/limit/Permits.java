@@ -1,4 +1,4 @@
-package io.processhub.internal.message;
+package io.processhub.internal.message.limit;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,7 +29,7 @@ import org.slf4j.Logger;
  * each group of a limit, has a table in the {@link SharedTexts}, which a thread updates
  * as {@link LimitShare} decides, for as long as this member is listed in it. Thread-safe.
  */
-final class Permits {
+public final class Permits {
 
     private static final Logger log = EscapingLogger.of(Permits.class);
 
@@ -57,7 +57,7 @@ final class Permits {
 
     private volatile boolean closed;
 
-    Permits(Members members, SharedTexts texts) {
+    public Permits(Members members, SharedTexts texts) {
         this.members = members;
         this.texts = texts;
     }
@@ -97,7 +97,7 @@ final class Permits {
     }
 
     /** Return whether any member has a running or recent message under a limit. */
-    boolean isInUse(String limit, String group) {
+    public boolean isInUse(String limit, String group) {
         return LimitShare.decode(this.texts.get(keyOf(limit, group)))
             .values()
             .stream()

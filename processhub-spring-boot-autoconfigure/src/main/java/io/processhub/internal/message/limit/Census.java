@@ -1,4 +1,4 @@
-package io.processhub.internal.message;
+package io.processhub.internal.message.limit;
 
 import java.util.HashMap;
 import java.util.Map;
@@ -8,22 +8,25 @@ import java.util.Map;
  * figure is from the last complete pass, or from the current one if that has found more.
  * Thread-safe.
  */
-final class Census {
+public final class Census {
+
+    /** How many flows are counted separately. */
+    public static final int MAX_FLOWS = FairQueue.MAX_LANES;
 
     private Pass complete = new Pass();
 
     private Pass sweep = new Pass();
 
     /** A number of messages, and since when the oldest is due. */
-    record Count(long due, long oldest) {
+    public record Count(long due, long oldest) {
 
-        static final Count NONE = new Count(0, Long.MAX_VALUE);
+        public static final Count NONE = new Count(0, Long.MAX_VALUE);
 
-        Count plus(Count other) {
+        public Count plus(Count other) {
             return new Count(this.due + other.due, Math.min(this.oldest, other.oldest));
         }
 
-        long oldestSeconds(long now) {
+        public long oldestSeconds(long now) {
             return (now - Math.min(now, this.oldest)) / 1000;
         }
 
@@ -34,40 +37,40 @@ final class Census {
     }
 
     /** The counts of one pass over the due messages. */
-    static final class Pass {
+    public static final class Pass {
 
         private final Map<String, Count> types = new HashMap<>();
 
         private final Map<Flow, Count> flows = new HashMap<>();
 
-        void add(Flow flow, Count count) {
+        public void add(Flow flow, Count count) {
             this.types.merge(flow.type(), count, Count::plus);
-            if (this.flows.size() < FairQueue.MAX_LANES || this.flows.containsKey(flow)) {
+            if (this.flows.size() < MAX_FLOWS || this.flows.containsKey(flow)) {
                 this.flows.merge(flow, count, Count::plus);
             }
         }
 
     }
 
-    synchronized void addToSweep(Flow flow, Count count) {
+    public synchronized void addToSweep(Flow flow, Count count) {
         this.sweep.add(flow, count);
     }
 
-    synchronized void endSweep() {
+    public synchronized void endSweep() {
         publish(this.sweep);
     }
 
-    synchronized void publish(Pass pass) {
+    public synchronized void publish(Pass pass) {
         this.complete = pass;
         this.sweep = new Pass();
     }
 
-    synchronized Count ofType(String type) {
+    public synchronized Count ofType(String type) {
         return Count.larger(this.complete.types.getOrDefault(type, Count.NONE),
                 this.sweep.types.getOrDefault(type, Count.NONE));
     }
 
-    synchronized Map<Flow, Count> flows() {
+    public synchronized Map<Flow, Count> flows() {
         Map<Flow, Count> all = new HashMap<>(this.complete.flows);
         this.sweep.flows.forEach((flow, count) -> all.merge(flow, count, Count::larger));
         return all;

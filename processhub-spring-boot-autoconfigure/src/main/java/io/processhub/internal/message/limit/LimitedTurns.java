@@ -1,11 +1,10 @@
-package io.processhub.internal.message;
+package io.processhub.internal.message.limit;
 
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,17 +12,13 @@ import java.util.concurrent.TimeUnit;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.mailbox.ChildMailbox;
-import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.protocol.Allowance;
-import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.protocol.LimitMessage.TurnState;
 import io.processhub.internal.runtime.Job;
 import io.processhub.internal.runtime.Threads;
-import io.processhub.internal.size.Size;
 import io.processhub.internal.store.Lane;
-import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.time.Time;
 
 /**
@@ -31,7 +26,7 @@ import io.processhub.internal.time.Time;
  * one message each. This member takes the permits itself, so the limits also hold while
  * the dispatcher changes. Thread-safe; never blocks.
  */
-final class LimitedTurns {
+public final class LimitedTurns {
 
     /** After this time without a permit, the dispatcher decides again who is next. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
@@ -46,24 +41,19 @@ final class LimitedTurns {
     /** How long a message holds up its receiver's calls for those permits. */
     private static final Duration MAX_RESUME_WAIT = Duration.ofMillis(50);
 
-    /** Polling finds the messages of any further receivers. */
-    private static final Size MAX_PASSED_OVER = Size.of("LimitedTurns.MAX_PASSED_OVER", 20_000);
+    private static final int MAX_GRACES = 20_000;
 
-    private final MessageDelivery delivery;
+    private final MessageLimits limits;
+
+    private final TurnExecutor executor;
 
     private final Members members;
 
-    private final Receivers receivers;
+    private final Lanes lanes;
 
     private final Permits permits;
 
     private final Map<ChildKey, LimitedTurn> turns = new HashMap<>();
-
-    /**
-     * The receivers whose messages could not begin, so that their lanes' cursors have
-     * passed them.
-     */
-    private final Set<ChildKey> passedOver = ConcurrentHashMap.newKeySet();
 
     /**
      * The grace periods of the receivers whose messages found no permit at the front of
@@ -75,18 +65,19 @@ final class LimitedTurns {
     private final Job job = Job.onDemand(Duration.ofSeconds(1), "report the running limited messages",
             this::repeatReports);
 
-    LimitedTurns(MessageDelivery delivery, Members members, Receivers receivers, Permits permits) {
-        this.delivery = delivery;
+    public LimitedTurns(MessageLimits limits, TurnExecutor executor, Members members, Lanes lanes, Permits permits) {
+        this.limits = limits;
+        this.executor = executor;
         this.members = members;
-        this.receivers = receivers;
+        this.lanes = lanes;
         this.permits = permits;
     }
 
-    Job job() {
+    public Job job() {
         return this.job;
     }
 
-    void close() {
+    public void close() {
         this.permits.close();
     }
 
@@ -94,9 +85,9 @@ final class LimitedTurns {
      * Begin a turn. If the receiver has one already, report that one to the new
      * dispatcher.
      */
-    void receive(LimitMessage.TurnOffer offer) {
+    public void receive(LimitMessage.TurnOffer offer) {
         boolean overloaded = this.members.view().isLeaving()
-                || this.members.connections().isShareExhausted(this.receivers.locator().typeOf(offer.receiver()));
+                || this.members.connections().isShareExhausted(this.lanes.typeOf(offer.receiver()));
         synchronized (this) {
             LimitedTurn known = this.turns.get(offer.receiver());
             if (known != null) {
@@ -122,7 +113,7 @@ final class LimitedTurns {
         return !this.turns.isEmpty();
     }
 
-    private final class LimitedTurn implements Turn {
+    private final class LimitedTurn implements TurnPermits {
 
         private final ChildKey receiver;
 
@@ -175,87 +166,39 @@ final class LimitedTurns {
         }
 
         void run() {
-            Set<ChildKey> executing = LimitedTurns.this.delivery.executing();
-            if (!executing.add(this.receiver)) {
-                change(TurnState.LATER);
-                return;
-            }
             TurnState result = TurnState.LATER;
             try {
-                result = attempt(LimitedTurns.this.delivery, LimitedTurns.this.receivers);
-            }
-            catch (RuntimeException | Error ex) {
-                LimitedTurns.this.delivery.attempts().report(this.receiver, ex);
+                result = LimitedTurns.this.executor.execute(this.receiver, this.lane, this);
             }
             finally {
-                executing.remove(this.receiver);
                 this.held.forEach(Permits.Permit::close);
                 change(result);
             }
         }
 
-        private TurnState attempt(MessageDelivery delivery, Receivers receivers) {
-            String type = receivers.locator().typeOf(this.receiver);
-            Limit limit = delivery.limits().of(type);
-            if (limit == null || !receivers.isLocal(this.receiver)
-                    || delivery.pauses().holds(new Flow(type, this.lane))) {
-                return TurnState.LATER;
+        @Override
+        public boolean acquire(Limit limit, String groupKey) {
+            this.group = groupKey;
+            boolean granted = acquireAll(limit, MAX_WAIT);
+            if (granted) {
+                change(TurnState.RUNNING);
             }
-            if (receivers.locator().hasUndefinedType(this.receiver)
-                    || !EntityKeys.isEntity(this.receiver) && receivers.host().activeMailbox(this.receiver) == null) {
-                // An ordinary turn records the cause, or waits for the child.
-                delivery.queue().addToBacklog(this.receiver);
-                return TurnState.EMPTY;
-            }
-            Inboxes.Page page = delivery.inboxes().nextIn(this.receiver, this.lane);
-            Set<ChildKey> passed = LimitedTurns.this.passedOver;
-            if (page.messages().isEmpty()) {
-                if (passed.size() >= MAX_PASSED_OVER.get()) {
-                    passed.clear();
-                }
-                passed.add(this.receiver);
-                return TurnState.EMPTY;
-            }
-            StoredMessage message = page.messages().getFirst();
-            this.group = MessageEncoder.groupKeyOf(message);
-            if (!acquire(limit, MAX_WAIT)) {
-                return TurnState.LATER;
-            }
-            change(TurnState.RUNNING);
-            ChildMailbox mailbox = receivers.open(this.receiver);
-            if (mailbox == null && !receivers.isLocal(this.receiver)) {
-                // Without ranges, the entity may have been activated on another member.
-                offerAgain(type, List.of(this.lane));
-                return TurnState.EMPTY;
-            }
-            if (mailbox == null) {
-                delivery.queue().addToBacklog(this.receiver);
-                return TurnState.LATER;
-            }
+            return granted;
+        }
+
+        @Override
+        public void queued() {
             this.queuedAt = Time.nanos();
-            MessageAttempts.Attempted result = delivery.attempts().execute(mailbox, message, page.readAt(), this);
-            if (result.outcome().verdict() == MessageAttempt.Verdict.INTERRUPTED) {
-                return TurnState.LATER;
-            }
-            if (delivery.attempts().settle(result.message(), result.outcome()) && passed.remove(this.receiver)) {
-                offerAgain(type, delivery.inboxes().store().lanesOf(this.receiver, delivery.now()));
-            }
-            return page.more() ? TurnState.MORE : TurnState.DONE;
         }
 
-        private void offerAgain(String type, List<Lane> lanes) {
-            lanes.forEach((each) -> LimitedTurns.this.delivery.limits()
-                .hint(new LimitMessage.Hint(type, each.value(), 0, this.receiver)));
-        }
-
-        private boolean acquire(Limit limit, Duration timeout) {
+        private boolean acquireAll(Limit limit, Duration timeout) {
             long deadline = Time.after(timeout);
             return (this.group.isEmpty() || !limit.perGroup().isLimited()
-                    || acquire(limit, this.group, limit.perGroup(), deadline))
-                    && acquire(limit, "", limit.total(), deadline);
+                    || acquireOne(limit, this.group, limit.perGroup(), deadline))
+                    && acquireOne(limit, "", limit.total(), deadline);
         }
 
-        private boolean acquire(Limit limit, String groupKey, Allowance allowance, long deadline) {
+        private boolean acquireOne(Limit limit, String groupKey, Allowance allowance, long deadline) {
             Permits permits = LimitedTurns.this.permits;
             // A suspended turn resumes on the receiver's thread, and so holds up its
             // calls.
@@ -295,25 +238,15 @@ final class LimitedTurns {
                     return true;
                 }
             }
-            Limit limit = LimitedTurns.this.delivery.limits().of(LimitedTurns.this.delivery.typeOf(this.receiver));
-            if (limit == null || acquire(limit, MAX_RESUME_WAIT)) {
+            Limit limit = LimitedTurns.this.limits.of(LimitedTurns.this.lanes.typeOf(this.receiver));
+            if (limit == null || acquireAll(limit, MAX_RESUME_WAIT)) {
                 return true;
             }
-            if (LimitedTurns.this.graces.size() >= MAX_PASSED_OVER.normal()) {
+            if (LimitedTurns.this.graces.size() >= MAX_GRACES) {
                 LimitedTurns.this.graces.clear();
             }
             LimitedTurns.this.graces.put(this.receiver, Time.since(this.queuedAt).multipliedBy(2));
             return false;
-        }
-
-        @Override
-        public List<StoredMessage> substitutes() {
-            return LimitedTurns.this.delivery.inboxes()
-                .nextIn(this.receiver, this.lane)
-                .messages()
-                .stream()
-                .filter((message) -> MessageEncoder.groupKeyOf(message).equals(this.group))
-                .toList();
         }
 
         @Override

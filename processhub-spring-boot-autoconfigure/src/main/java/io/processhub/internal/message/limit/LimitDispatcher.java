@@ -1,4 +1,4 @@
-package io.processhub.internal.message;
+package io.processhub.internal.message.limit;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +12,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
 import io.processhub.MemberId;
@@ -58,7 +59,7 @@ final class LimitDispatcher {
 
     private final Members members;
 
-    private final Inboxes inboxes;
+    private final Lanes lanes;
 
     private final FairQueue queue;
 
@@ -94,18 +95,18 @@ final class LimitDispatcher {
 
     }
 
-    LimitDispatcher(Limit limit, ClusterLimits cluster, Members members, Inboxes inboxes) {
+    LimitDispatcher(Limit limit, ClusterLimits cluster, Members members, Lanes lanes) {
         this.limit = limit;
         this.cluster = cluster;
         this.members = members;
-        this.inboxes = inboxes;
+        this.lanes = lanes;
         this.queue = new FairQueue(limit, FairQueue.MAX_LANES, Time.nanos());
     }
 
     void hint(LimitMessage.Hint hint) {
         Flow flow = new Flow(hint.type(), Lane.parse(hint.lane()));
         ChildKey receiver = hint.receiver();
-        long millis = this.inboxes.now();
+        long millis = this.lanes.now();
         synchronized (this) {
             if (receiver != null) {
                 this.queue.found(flow, hint.time(), receiver, true, Time.nanos(), millis);
@@ -124,11 +125,11 @@ final class LimitDispatcher {
     void found(List<MessageStore.Due> page) {
         List<MessageStore.Due> shuffled = new ArrayList<>(page);
         Collections.shuffle(shuffled, ThreadLocalRandom.current());
-        long millis = this.inboxes.now();
+        long millis = this.lanes.now();
         synchronized (this) {
             long now = Time.nanos();
             for (MessageStore.Due due : shuffled) {
-                this.queue.found(new Flow(this.inboxes.typeOf(due.receiver()), due.lane()),
+                this.queue.found(new Flow(this.lanes.typeOf(due.receiver()), due.lane()),
                         Math.max(due.readyAt(), due.retryAt()), due.receiver(), false, now, millis);
             }
             wake();
@@ -136,7 +137,7 @@ final class LimitDispatcher {
     }
 
     void report(LimitMessage.TurnReport report) {
-        long millis = this.inboxes.now();
+        long millis = this.lanes.now();
         synchronized (this) {
             if (report.state() == TurnState.OVERLOADED) {
                 this.unavailable.put(report.member(), Time.after(OVERLOAD));
@@ -213,10 +214,10 @@ final class LimitDispatcher {
     /** Execute one step, and return the nanoseconds until the next one. */
     private long step() {
         // The members check the pauses again, so an idle queue need not read them.
-        PauseSet pauses = hasDueMessages() ? this.inboxes.pauses().current() : this.inboxes.pauses().known();
-        long millis = this.inboxes.now();
+        Predicate<Flow> paused = this.lanes.paused(this.limit.name(), hasDueMessages());
+        long millis = this.lanes.now();
         if (hasDueMessages()
-                && this.limit.types().stream().allMatch((type) -> pauses.holds(type, this.limit.name(), "", millis))) {
+                && this.limit.types().stream().allMatch((type) -> paused.test(new Flow(type, Lane.NONE)))) {
             return RETRY / 2;
         }
         FairQueue.Decision step;
@@ -226,8 +227,7 @@ final class LimitDispatcher {
             recheck = !this.unavailable.isEmpty() ? OVERLOAD.toNanos()
                     : !this.turns.isEmpty() ? UNCONFIRMED.toNanos() / 2 : Long.MAX_VALUE;
             step = this.unavailable.keySet().containsAll(this.cluster.nodes().keySet()) ? new FairQueue.Wait(recheck)
-                    : this.queue.next(
-                            (flow) -> pauses.holds(flow.type(), this.limit.name(), flow.lane().groupKey(), millis),
+                    : this.queue.next(paused,
                             (receiver) -> !this.unavailable.isEmpty()
                                     && this.unavailable.containsKey(this.members.view().responsibleFor(receiver)),
                             Time.nanos(), millis);
@@ -269,7 +269,7 @@ final class LimitDispatcher {
         }
         List<List<MessageStore.InLane>> pages = null;
         try {
-            pages = this.inboxes.store()
+            pages = this.lanes.store()
                 .readLanes(reads.stream()
                     .map((read) -> new MessageStore.LaneRange(read.flow().lane(), read.after(), read.limit()))
                     .toList());
@@ -279,7 +279,7 @@ final class LimitDispatcher {
                 for (int i = 0; i < reads.size(); i++) {
                     FairQueue.Read read = reads.get(i);
                     this.queue.read(read, (pages != null) ? pages.get(i) : null,
-                            (receiver) -> this.inboxes.typeOf(receiver).equals(read.flow().type()), Time.nanos());
+                            (receiver) -> this.lanes.typeOf(receiver).equals(read.flow().type()), Time.nanos());
                 }
             }
         }
@@ -287,7 +287,7 @@ final class LimitDispatcher {
 
     private void offer(FairQueue.Offer offer) {
         long number = this.numbers.incrementAndGet();
-        long millis = this.inboxes.now();
+        long millis = this.lanes.now();
         MemberId holder = this.members.view().responsibleFor(offer.receiver());
         String node = this.cluster.nodes().get(holder);
         synchronized (this) {

@@ -1,4 +1,4 @@
-package io.processhub.internal.message;
+package io.processhub.internal.message.limit;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,7 +45,7 @@ public final class MessageLimits {
 
     private final Members members;
 
-    private final Supplier<Inboxes> inboxes;
+    private final Supplier<Lanes> lanes;
 
     private final Census census = new Census();
 
@@ -81,10 +81,10 @@ public final class MessageLimits {
             @Nullable Double maxPerSecondPerGroup, long due, long oldestSeconds) {
     }
 
-    MessageLimits(MessageSettings settings, Members members, Supplier<Inboxes> inboxes) {
+    public MessageLimits(MessageSettings settings, Members members, Supplier<Lanes> lanes) {
         this.own = settings.limits();
         this.members = members;
-        this.inboxes = inboxes;
+        this.lanes = lanes;
         this.view = new View(null, ClusterLimits.of(List.of(), Map.of(), this.own));
         this.announced.put(members.self(), this.own);
     }
@@ -111,7 +111,7 @@ public final class MessageLimits {
         }
     }
 
-    ClusterLimits current() {
+    public ClusterLimits current() {
         View known = this.view;
         return this.members.view().members().equals(known.members()) ? known.limits() : derive();
     }
@@ -147,7 +147,7 @@ public final class MessageLimits {
     /**
      * Start the dispatchers that this member should run, after the members have changed.
      */
-    void startDispatchers() {
+    public void startDispatchers() {
         current().byName().keySet().forEach(this::dispatcherOf);
     }
 
@@ -158,7 +158,7 @@ public final class MessageLimits {
             return null;
         }
         return this.dispatchers.computeIfAbsent(name, (_) -> {
-            LimitDispatcher dispatcher = new LimitDispatcher(limit, limits, this.members, this.inboxes.get());
+            LimitDispatcher dispatcher = new LimitDispatcher(limit, limits, this.members, this.lanes.get());
             List<Flow> flows = new ArrayList<>(this.census.flows().keySet());
             // Otherwise the same groups would be first after each change of the members.
             Collections.shuffle(flows, ThreadLocalRandom.current());
@@ -173,12 +173,12 @@ public final class MessageLimits {
      * Pass the messages that polling has found under a limit to its dispatcher, if that
      * runs here.
      */
-    void found(String limit, List<MessageStore.Due> page) {
+    public void found(String limit, List<MessageStore.Due> page) {
         Optional.ofNullable(dispatcherOf(limit)).ifPresent((dispatcher) -> dispatcher.found(page));
     }
 
     /** Report a limited message to the dispatcher. */
-    void hint(Hint hint) {
+    public void hint(Hint hint) {
         synchronized (this.hints) {
             if (this.hints.size() < MAX_HINTS.get()) {
                 this.hints.merge(new Hint(hint.type(), hint.lane(), 0, hint.receiver()), hint,
@@ -201,7 +201,7 @@ public final class MessageLimits {
         }
     }
 
-    void receive(LimitMessage.Hints received) {
+    public void receive(LimitMessage.Hints received) {
         for (Hint hint : received.hints()) {
             Optional.ofNullable(of(hint.type()))
                 .map((limit) -> dispatcherOf(limit.name()))
@@ -209,11 +209,11 @@ public final class MessageLimits {
         }
     }
 
-    void receive(LimitMessage.TurnReport report) {
+    public void receive(LimitMessage.TurnReport report) {
         this.dispatchers.values().forEach((dispatcher) -> dispatcher.report(report));
     }
 
-    Census census() {
+    public Census census() {
         return this.census;
     }
 
@@ -239,14 +239,14 @@ public final class MessageLimits {
             .reduce(Census.Count.NONE, Census.Count::plus);
         return new Status(limit.name(), limit.types(), ifSet(limit.total().maxConcurrent()),
                 ifSet(limit.total().maxPerSecond()), ifSet(limit.perGroup().maxConcurrent()),
-                ifSet(limit.perGroup().maxPerSecond()), count.due(), count.oldestSeconds(this.inboxes.get().now()));
+                ifSet(limit.perGroup().maxPerSecond()), count.due(), count.oldestSeconds(this.lanes.get().now()));
     }
 
     private static <N extends Number> @Nullable N ifSet(N value) {
         return (value.doubleValue() > 0) ? value : null;
     }
 
-    synchronized void close() {
+    public synchronized void close() {
         this.closed = true;
         closeDispatchers();
     }

@@ -1,4 +1,4 @@
-package io.processhub.internal.message;
+package io.processhub.internal.message.limit;
 
 import java.time.Duration;
 import java.util.ArrayList;

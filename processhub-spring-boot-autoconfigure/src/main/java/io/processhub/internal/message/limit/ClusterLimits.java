@@ -1,4 +1,4 @@
-package io.processhub.internal.message;
+package io.processhub.internal.message.limit;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the node of each member, so that each change of the members counts
  * @param dispatcher the oldest member that is not leaving
  */
-record ClusterLimits(Map<String, Limit> byName, Map<String, Limit> byType, Map<MemberId, String> nodes,
+public record ClusterLimits(Map<String, Limit> byName, Map<String, Limit> byType, Map<MemberId, String> nodes,
         @Nullable MemberId dispatcher) {
 
     static ClusterLimits of(List<Member> members, Map<MemberId, List<Limit>> announced, List<Limit> own) {
@@ -52,7 +52,7 @@ record ClusterLimits(Map<String, Limit> byName, Map<String, Limit> byType, Map<M
                     .orElse(null));
     }
 
-    Limit require(String name) {
+    public Limit require(String name) {
         Limit limit = this.byName.get(name);
         if (limit == null) {
             throw new IllegalArgumentException(

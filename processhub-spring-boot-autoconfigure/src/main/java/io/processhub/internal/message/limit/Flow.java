@@ -1,4 +1,4 @@
-package io.processhub.internal.message;
+package io.processhub.internal.message.limit;
 
 import io.processhub.internal.store.Lane;
 
@@ -6,5 +6,5 @@ import io.processhub.internal.store.Lane;
  * The messages of one receiver type in one lane. A lane can have several types, because a
  * child may be started, or change its type, after a message has been sent to it.
  */
-record Flow(String type, Lane lane) {
+public record Flow(String type, Lane lane) {
 }

@@ -1,0 +1,163 @@
+package io.processhub.internal.message;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+import io.processhub.ChildKey;
+import io.processhub.HubMessage;
+import io.processhub.ProcessHubException;
+import io.processhub.internal.entity.DueWork;
+import io.processhub.internal.message.limit.Flow;
+import io.processhub.internal.message.limit.MessageLimits;
+import io.processhub.internal.protocol.LimitMessage;
+import io.processhub.internal.runtime.Job;
+import io.processhub.internal.size.Size;
+import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
+import io.processhub.internal.store.TransactionalStore;
+import io.processhub.internal.transaction.MessageOutbox;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commits changes to the messages, and announces each due message to its receiver or to
+ * the dispatcher of its limit. Thread-safe.
+ */
+final class MessageCommits implements MessageOutbox {
+
+    private static final Size MAX_REMINDERS = Size.of("MessageCommits.MAX_REMINDERS", 10_000);
+
+    /**
+     * When to read some inboxes again. Polling is slow to find a retry within a large
+     * backlog.
+     */
+    private final Map<ChildKey, Long> reminders = new ConcurrentHashMap<>();
+
+    /** Runs apart from the poll, which can take long. */
+    private final Job retries = Job
+        .onDemand(DueWork.INTERVAL.dividedBy(2), "queue the retries of messages", this::queueRetries)
+        .blocking();
+
+    private final StateSettings settings;
+
+    private final Inboxes inboxes;
+
+    private final MessageLimits limits;
+
+    private final ReceiverQueue queue;
+
+    MessageCommits(StateSettings settings, Inboxes inboxes, MessageLimits limits, ReceiverQueue queue) {
+        this.settings = settings;
+        this.inboxes = inboxes;
+        this.limits = limits;
+        this.queue = queue;
+    }
+
+    Job job() {
+        return this.retries;
+    }
+
+    @Override
+    public @Nullable TransactionalStore database() {
+        return this.settings.store().database();
+    }
+
+    static TransactionalStore requireDatabase(StateSettings settings) {
+        TransactionalStore database = settings.store().database();
+        if (database == null || !database.checkInstalled()) {
+            throw new ProcessHubException("Messages are unavailable, because " + ((database != null)
+                    ? TransactionalStore.NOT_INSTALLED
+                    : "they need a database. Set processhub.durability.store to jdbc; an embedded H2 database is enough to try them")
+                    + ".");
+        }
+        return database;
+    }
+
+    /**
+     * Commit changes by themselves, and return whether the consumed messages still
+     * existed.
+     */
+    boolean commit(List<MessageChange> given) {
+        List<MessageChange> changes = given.stream()
+            .map((change) -> (change instanceof MessageChange.Send(StoredMessage message)
+                    && message.lane().equals(Lane.NONE)) ? new MessageChange.Send(
+                            assignLane(message, MessageEncoder.groupOf(message), MessageEncoder.priorityOf(message)))
+                            : change)
+            .toList();
+        boolean applied = requireDatabase(this.settings).commitMessages(changes);
+        if (applied) {
+            committed(changes);
+        }
+        return applied;
+    }
+
+    @Override
+    public void committed(List<MessageChange> changes) {
+        for (MessageChange change : changes) {
+            if (change instanceof MessageChange.Send(StoredMessage message)
+                    && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= this.inboxes.now()) {
+                announce(noticeOf(message));
+            }
+            else if (change instanceof MessageChange.Restore(StoredMessage message)) {
+                this.inboxes.store().restored(message);
+            }
+        }
+    }
+
+    StoredMessage assignLane(StoredMessage message, @Nullable String group, HubMessage.Priority priority) {
+        return message.in(this.inboxes.store().laneOf(this.inboxes.typeOf(message.receiver()), priority, group));
+    }
+
+    /**
+     * What to announce after the commit of a due message.
+     *
+     * @param subject the receiver, or the {@link Flow} if that has a limit
+     */
+    record Notice(Object subject, long time) {
+    }
+
+    Notice noticeOf(StoredMessage message) {
+        String type = this.inboxes.typeOf(message.receiver());
+        return new Notice((this.limits.of(type) != null) ? new Flow(type, message.lane()) : message.receiver(),
+                message.readyAt());
+    }
+
+    void announce(Notice notice) {
+        if (notice.subject() instanceof Flow(String type, Lane lane)) {
+            this.limits.hint(new LimitMessage.Hint(type, lane.value(), notice.time(), null));
+        }
+        else {
+            this.queue.addFresh((ChildKey) notice.subject());
+        }
+    }
+
+    /** Record that a message is attempted again at a time. */
+    void rescheduled(StoredMessage message, long time) {
+        if (!message.lane().equals(Lane.NONE) && noticeOf(message).subject() instanceof Flow flow) {
+            announce(new Notice(flow, time));
+        }
+        else {
+            remind(message.receiver(), time);
+        }
+    }
+
+    void remind(ChildKey receiver, long time) {
+        if (this.reminders.size() < MAX_REMINDERS.get()) {
+            this.reminders.merge(receiver, time, Math::min);
+            this.retries.wake();
+        }
+    }
+
+    private boolean queueRetries() {
+        long now = this.inboxes.now();
+        this.reminders.forEach((receiver, time) -> {
+            if (time <= now && this.reminders.remove(receiver, time)) {
+                this.queue.addToBacklog(receiver);
+            }
+        });
+        return !this.reminders.isEmpty();
+    }
+
+}
