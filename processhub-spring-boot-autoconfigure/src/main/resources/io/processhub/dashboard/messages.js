@@ -37,6 +37,8 @@ const actions = (context, render) => context.mayAct && ["Actions", (row) => h("d
 const limits = (context, found) => card("limits", "Limits", null, table([
   ["Limit", ({ name, types }) => [name, h("small", {}, types?.join(", "))], "lead wide"],
   ["At once", ({ maxConcurrent, maxConcurrentPerGroup }) => allowance(maxConcurrent, maxConcurrentPerGroup)],
+  found.some((limit) => limit.reservedForHigh || limit.reservedForHighPerGroup)
+    && ["Reserved for high priority", ({ reservedForHigh, reservedForHighPerGroup }) => allowance(reservedForHigh ?? "None", reservedForHighPerGroup)],
   ["Per second", ({ maxPerSecond, maxPerSecondPerGroup }) => allowance(maxPerSecond, maxPerSecondPerGroup)],
   ...backlog,
   actions(context, ({ name }) => pauseMessages(context, { limit: name })),

@@ -24,8 +24,8 @@ import org.springframework.util.unit.DataSize;
  * letter.
  * @param receivers Limits and retries of messages, keyed by the receiver's type or by a
  * name for several types. Each entry can have types, max-concurrent, max-per-second,
- * max-concurrent-per-group, max-per-second-per-group, timeout, max-attempts,
- * initial-backoff and max-backoff.
+ * max-concurrent-per-group, max-per-second-per-group, reserved-for-high,
+ * reserved-for-high-per-group, timeout, max-attempts, initial-backoff and max-backoff.
  */
 public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @DefaultValue("100000") int maxBacklog,
         @DefaultValue("20") int maxAttempts, @DefaultValue Map<String, Receiver> receivers) {
@@ -51,6 +51,10 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
      * once in the cluster.
      * @param maxPerSecondPerGroup Maximum number of messages of one group that start per
      * second in the cluster. May be a fraction.
+     * @param reservedForHigh Number of the max-concurrent places that only messages with
+     * the priority HIGH may use.
+     * @param reservedForHighPerGroup Number of the max-concurrent-per-group places that
+     * only messages with the priority HIGH may use.
      * @param timeout Time after which a running message is interrupted, which counts as a
      * failed attempt.
      * @param maxAttempts Number of failed attempts after which a message becomes a dead
@@ -62,7 +66,8 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
      */
     public record Receiver(@DefaultValue List<String> types, @Nullable Integer maxConcurrent,
             @Nullable Double maxPerSecond, @Nullable Integer maxConcurrentPerGroup,
-            @Nullable Double maxPerSecondPerGroup, @Nullable Duration timeout, @Nullable Integer maxAttempts,
+            @Nullable Double maxPerSecondPerGroup, @Nullable Integer reservedForHigh,
+            @Nullable Integer reservedForHighPerGroup, @Nullable Duration timeout, @Nullable Integer maxAttempts,
             @Nullable Duration initialBackoff, @Nullable Duration maxBackoff) {
 
         ReceiverSettings toSettings(String name, int defaultAttempts) {
@@ -70,17 +75,24 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
                     this.timeout == null || (this.timeout.toDays() <= 365 && this.timeout.toSeconds() >= 1), "timeout",
                     this.timeout, "1s to 365d");
             return new ReceiverSettings(name, this.types.isEmpty() ? List.of(name) : List.copyOf(this.types),
-                    allowance("", this.maxConcurrent, this.maxPerSecond),
-                    allowance("-per-group", this.maxConcurrentPerGroup, this.maxPerSecondPerGroup),
+                    allowance("", this.maxConcurrent, this.maxPerSecond, this.reservedForHigh),
+                    allowance("-per-group", this.maxConcurrentPerGroup, this.maxPerSecondPerGroup,
+                            this.reservedForHighPerGroup),
                     retries(defaultAttempts), this.timeout);
         }
 
-        private static Allowance allowance(String suffix, @Nullable Integer concurrent, @Nullable Double perSecond) {
+        private static Allowance allowance(String suffix, @Nullable Integer concurrent, @Nullable Double perSecond,
+                @Nullable Integer reserved) {
             PropertyValidation.check(concurrent == null || (concurrent >= 1 && concurrent <= 10_000),
                     "max-concurrent" + suffix, concurrent, "1 to 10000");
             PropertyValidation.check(perSecond == null || (perSecond >= 0.001 && perSecond <= 10_000),
                     "max-per-second" + suffix, perSecond, "0.001 to 10000");
-            return new Allowance(Objects.requireNonNullElse(concurrent, 0), Objects.requireNonNullElse(perSecond, 0.0));
+            PropertyValidation.check(
+                    reserved == null || reserved == 0 || (reserved > 0 && concurrent != null && reserved < concurrent),
+                    "reserved-for-high" + suffix, reserved,
+                    "0 or more, and less than max-concurrent" + suffix + ", which must be set");
+            return new Allowance(Objects.requireNonNullElse(concurrent, 0), Objects.requireNonNullElse(perSecond, 0.0),
+                    Objects.requireNonNullElse(reserved, 0));
         }
 
         private ReceiverSettings.@Nullable Retries retries(int defaultAttempts) {

@@ -18,6 +18,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
+import io.processhub.HubMessage.Priority;
 import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.protocol.LimitMessage.TurnState;
 import io.processhub.internal.size.Size;
@@ -49,9 +50,6 @@ final class FairQueue {
      * each can have one.
      */
     private static final int MAX_WAITING = 20_000;
-
-    /** What a turn costs each priority, from the highest to the lowest. */
-    private static final List<Integer> STRIDES = List.of(1, 3, 9);
 
     private static final Size MAX_READ_AHEAD = Size.of("FairQueue.MAX_READ_AHEAD", 64);
 
@@ -89,7 +87,8 @@ final class FairQueue {
 
     private final Map<Flow, LaneWindow> lanes = new HashMap<>();
 
-    private final List<Rotation> priorities = STRIDES.stream().map(Rotation::new).toList();
+    private final List<Rotation> priorities = List.of(new Rotation(Priority.HIGH, 1),
+            new Rotation(Priority.NORMAL, 3), new Rotation(Priority.LOW, 9));
 
     private final Map<ChildKey, Offer> busy = new HashMap<>();
 
@@ -142,11 +141,15 @@ final class FairQueue {
 
         private final SequencedMap<String, SequencedSet<LaneWindow>> groups = new LinkedHashMap<>();
 
+        private final Priority priority;
+
+        /** What a turn costs this priority. */
         private final int stride;
 
         private long pass;
 
-        Rotation(int stride) {
+        Rotation(Priority priority, int stride) {
+            this.priority = priority;
             this.stride = stride;
         }
 
@@ -245,7 +248,7 @@ final class FairQueue {
         if (now - this.reviewedAt >= SECOND || millis >= this.nextDue) {
             review(now, millis);
         }
-        long delay = (this.unconfirmed.size() >= this.maxUnconfirmed) ? Long.MAX_VALUE : this.total.delay(now);
+        long delay = (this.unconfirmed.size() >= this.maxUnconfirmed) ? Long.MAX_VALUE : this.total.delay(Priority.HIGH, now);
         if (delay > 0) {
             return new Wait(Math.min(delay, SECOND));
         }
@@ -253,6 +256,7 @@ final class FairQueue {
         // A priority that has been idle has saved up no turns.
         this.priorities.forEach((rotation) -> rotation.pass = Math.max(rotation.pass, this.virtualTime));
         for (Rotation rotation : this.priorities.stream()
+            .filter((each) -> this.total.delay(each.priority, now) == 0)
             .sorted(Comparator.comparingLong((each) -> each.pass))
             .toList()) {
             Decision step = nextIn(rotation, unavailable.or(this.busy::containsKey), now, millis);
@@ -273,7 +277,7 @@ final class FairQueue {
                 continue;
             }
             Pace pace = this.groups.get(group.getKey());
-            long delay = (pace != null) ? pace.delay(now) : 0;
+            long delay = (pace != null) ? pace.delay(rotation.priority, now) : 0;
             Decision step = (delay > 0) ? new Wait(delay) : nextIn(group.getValue(), skipped, now, millis);
             if (step instanceof Offer offer) {
                 rotation.groups.putLast(group.getKey(), group.getValue());
@@ -349,10 +353,11 @@ final class FairQueue {
     private void begin(Offer offer, long now) {
         this.busy.put(offer.receiver(), offer);
         this.unconfirmed.add(offer.receiver());
-        this.total.begin(now);
+        Priority priority = offer.flow().lane().priority();
+        this.total.begin(priority, now);
         String group = offer.flow().lane().groupKey();
         if (!group.isEmpty() && this.limit.perGroup().isLimited()) {
-            this.groups.computeIfAbsent(group, (_) -> new Pace(this.limit.perGroup(), now)).begin(now);
+            this.groups.computeIfAbsent(group, (_) -> new Pace(this.limit.perGroup(), now)).begin(priority, now);
         }
         if (this.lanes.size() >= this.maxLanes) {
             this.waiting -= Objects.requireNonNull(this.lanes.remove(offer.flow())).size();
@@ -383,8 +388,9 @@ final class FairQueue {
             return;
         }
         boolean attempted = state == TurnState.DONE || state == TurnState.MORE;
-        this.total.end(attempted);
-        Optional.ofNullable(this.groups.get(offer.flow().lane().groupKey())).ifPresent((pace) -> pace.end(attempted));
+        Priority priority = offer.flow().lane().priority();
+        this.total.end(priority, attempted);
+        Optional.ofNullable(this.groups.get(offer.flow().lane().groupKey())).ifPresent((pace) -> pace.end(priority, attempted));
         this.probes = Math.min(MAX_PROBES, this.probes + (attempted ? 2 : 0));
         if (state == TurnState.LATER) {
             this.total.delayBy(BRAKE, now);

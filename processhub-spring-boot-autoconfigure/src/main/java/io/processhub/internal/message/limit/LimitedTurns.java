@@ -193,17 +193,20 @@ public final class LimitedTurns {
 
         private boolean acquireAll(Limit limit, Duration timeout) {
             long deadline = Time.after(timeout);
-            return (this.group.isEmpty() || !limit.perGroup().isLimited()
-                    || acquireOne(limit, this.group, limit.perGroup(), deadline))
-                    && acquireOne(limit, "", limit.total(), deadline);
+            for (Quota quota : Quota.of(limit, this.group, this.lane.priority())) {
+                if (!acquireOne(limit, quota.scope(), quota.allowance(), deadline)) {
+                    return false;
+                }
+            }
+            return true;
         }
 
-        private boolean acquireOne(Limit limit, String groupKey, Allowance allowance, long deadline) {
+        private boolean acquireOne(Limit limit, String scope, Allowance allowance, long deadline) {
             Permits permits = LimitedTurns.this.permits;
             // A suspended turn resumes on the receiver's thread, and so holds up its
             // calls.
-            Permits.Permit permit = this.suspended ? permits.tryAcquire(limit.name(), groupKey, allowance, deadline)
-                    : permits.acquire(limit.name(), groupKey, allowance, deadline);
+            Permits.Permit permit = this.suspended ? permits.tryAcquire(limit.name(), scope, allowance, deadline)
+                    : permits.acquire(limit.name(), scope, allowance, deadline);
             return permit != null && this.held.add(permit);
         }
 

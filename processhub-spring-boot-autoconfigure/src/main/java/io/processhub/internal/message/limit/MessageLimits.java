@@ -78,7 +78,8 @@ public final class MessageLimits {
      */
     public record Status(String name, List<String> types, @Nullable Integer maxConcurrent,
             @Nullable Double maxPerSecond, @Nullable Integer maxConcurrentPerGroup,
-            @Nullable Double maxPerSecondPerGroup, long due, long oldestSeconds) {
+            @Nullable Double maxPerSecondPerGroup, long due, long oldestSeconds, @Nullable Integer reservedForHigh,
+            @Nullable Integer reservedForHighPerGroup) {
     }
 
     public MessageLimits(MessageSettings settings, Members members, Supplier<Lanes> lanes) {
@@ -239,7 +240,8 @@ public final class MessageLimits {
             .reduce(Census.Count.NONE, Census.Count::plus);
         return new Status(limit.name(), limit.types(), ifSet(limit.total().maxConcurrent()),
                 ifSet(limit.total().maxPerSecond()), ifSet(limit.perGroup().maxConcurrent()),
-                ifSet(limit.perGroup().maxPerSecond()), count.due(), count.oldestSeconds(this.lanes.get().now()));
+                ifSet(limit.perGroup().maxPerSecond()), count.due(), count.oldestSeconds(this.lanes.get().now()),
+                ifSet(limit.total().reserved()), ifSet(limit.perGroup().reserved()));
     }
 
     private static <N extends Number> @Nullable N ifSet(N value) {

@@ -2,6 +2,7 @@ package io.processhub.internal.message.limit;
 
 import java.time.Duration;
 
+import io.processhub.HubMessage.Priority;
 import io.processhub.internal.protocol.Allowance;
 
 /**
@@ -21,14 +22,19 @@ final class Pace {
 
     private final int maxConcurrent;
 
+    private final int reserved;
+
     private final long interval;
 
     private int running;
+
+    private int runningBelowHigh;
 
     private long nextAt;
 
     Pace(Allowance allowance, long now) {
         this.maxConcurrent = (allowance.maxConcurrent() > 0) ? allowance.maxConcurrent() : Integer.MAX_VALUE;
+        this.reserved = allowance.reserved();
         this.interval = (allowance.maxPerSecond() > 0) ? (long) (SLACK * 1e9 / allowance.maxPerSecond()) : 0;
         this.nextAt = now - BURST;
     }
@@ -36,18 +42,22 @@ final class Pace {
     /**
      * Return the time until a turn may begin, which is the maximum while too many run.
      */
-    long delay(long now) {
-        return (this.running >= this.maxConcurrent) ? Long.MAX_VALUE : Math.max(0, this.nextAt - now);
+    long delay(Priority priority, long now) {
+        boolean full = this.running >= this.maxConcurrent
+                || (priority != Priority.HIGH && this.runningBelowHigh >= this.maxConcurrent - this.reserved);
+        return full ? Long.MAX_VALUE : Math.max(0, this.nextAt - now);
     }
 
-    void begin(long now) {
+    void begin(Priority priority, long now) {
         this.running++;
+        this.runningBelowHigh += (priority != Priority.HIGH) ? 1 : 0;
         this.nextAt = now - Math.min(BURST, now - this.nextAt) + this.interval;
     }
 
     /** End a turn. One that has attempted no message does not count against the rate. */
-    void end(boolean attempted) {
+    void end(Priority priority, boolean attempted) {
         this.running--;
+        this.runningBelowHigh -= (priority != Priority.HIGH) ? 1 : 0;
         this.nextAt -= attempted ? 0 : this.interval;
     }
 

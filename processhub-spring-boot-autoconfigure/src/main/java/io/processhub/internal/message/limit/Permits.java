@@ -65,7 +65,7 @@ public final class Permits {
     /**
      * Wait for a permit, and return {@code null} if the table shows none after a
      * deadline. A slow exchange is awaited, because the next one would be just as slow.
-     * @param group the hash of a group, or an empty text for the whole limit
+     * @param group the scope of a {@link Quota}
      */
     @Nullable Permit acquire(String limit, String group, Allowance allowance, long deadline) {
         return request(limit, group, allowance, deadline).join();

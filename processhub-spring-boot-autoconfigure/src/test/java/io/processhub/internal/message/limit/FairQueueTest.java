@@ -261,6 +261,25 @@ class FairQueueTest {
     }
 
     @Test
+    void onlyHighMessagesUseTheReservedPlaces() {
+        Allowance places = new Allowance(5, 0, 2);
+        for (World world : List.of(new World(places), new World(1, Allowance.ANY, places))) {
+            world.send("a", Priority.LOW, 2000, (i) -> "low" + i);
+            world.send("a", Priority.NORMAL, 2000, (i) -> "normal" + i);
+            world.run(1000);
+            assertThat(world.mostRunning).isEqualTo(3);
+            world.send("a", Priority.HIGH, 100, (i) -> "high" + i);
+            world.run(1000);
+            assertThat(world.mostRunning).isEqualTo(5);
+        }
+    }
+
+    @Test
+    void membersThatDisagreeLeaveOnePlaceUnreserved() {
+        assertThat(new Allowance(10, 0, 5).and(new Allowance(3, 0))).isEqualTo(new Allowance(3, 0, 2));
+    }
+
+    @Test
     void oneReceiversBacklogHidesNoOtherInItsLane() {
         World world = new World(new Allowance(10, 0));
         world.duration = 60_000;
