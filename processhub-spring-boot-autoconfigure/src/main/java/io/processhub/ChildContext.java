@@ -205,6 +205,18 @@ public interface ChildContext<A extends @Nullable Object> {
     }
 
     /**
+     * Return the work that the current thread is executing for this child. Call this
+     * method on the thread on which the hub has invoked the child, and pass the result to
+     * any other threads. The work of a method that returns a future lasts until that
+     * future completes.
+     * @return the current work
+     * @throws IllegalStateException on any other thread, or in a lifecycle callback
+     */
+    default ChildWork currentWork() {
+        throw new UnsupportedOperationException("currentWork");
+    }
+
+    /**
      * Begin a section of work that a move should not interrupt. The child keeps running
      * and serving calls on this member until the section is closed, and then moves at
      * once. Calls, messages, alarms and scheduled methods need no section.

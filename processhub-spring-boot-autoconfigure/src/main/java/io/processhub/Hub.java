@@ -328,6 +328,20 @@ public interface Hub {
         }
 
         /**
+         * Watch the progress of a child or an entity.
+         * @param <P> the type of the values
+         * @param api the interface of an entity, or {@code null} if the ID is a child ID
+         * @param id the ID of the child or entity
+         * @param valueType the class of the published values
+         * @param listener receives the progress
+         * @return the watch, which the caller must close
+         */
+        default <P> StateWatch watchProgress(@Nullable Class<?> api, String id, Class<P> valueType,
+                StateWatch.Listener<ChildProgress<P>> listener) {
+            throw new UnsupportedOperationException("watchProgress");
+        }
+
+        /**
          * Store a message.
          * @param message the message
          * @return the ID of the message

@@ -285,6 +285,42 @@ public interface HubCallOperations {
     }
 
     /**
+     * Watch the progress that the work of a child {@linkplain ChildWork#publishProgress
+     * publishes}, on whichever member it runs. The child need not exist yet. It is not
+     * called, so its method security does not apply.
+     * <p>
+     * The listener first receives the latest value of each running work, or an empty
+     * optional if no member reports any within a second. It then receives later values,
+     * including those of later work. A slow listener skips values, and may skip short
+     * work entirely, but always receives the end of work that it has seen running. Work
+     * that publishes nothing, or that ended before the watch began, is not reported.
+     * @param <P> the type of the values
+     * @param id the ID of the child
+     * @param valueType the class of the published values
+     * @param listener receives the progress
+     * @return the watch, which the caller must close
+     */
+    default <P> StateWatch watchProgress(String id, Class<P> valueType,
+            StateWatch.Listener<ChildProgress<P>> listener) {
+        throw new UnsupportedOperationException("watchProgress");
+    }
+
+    /**
+     * Watch the progress of an entity without activating it, as
+     * {@link #watchProgress(String, Class, StateWatch.Listener)} does for a child.
+     * @param <P> the type of the values
+     * @param api an interface that exactly one entity type implements
+     * @param id the ID of the entity
+     * @param valueType the class of the published values
+     * @param listener receives the progress
+     * @return the watch, which the caller must close
+     */
+    default <P> StateWatch watchProgress(Class<?> api, String id, Class<P> valueType,
+            StateWatch.Listener<ChildProgress<P>> listener) {
+        throw new UnsupportedOperationException("watchProgress");
+    }
+
+    /**
      * Send a message to an entity.
      * @param <T> the type of the interface
      * @param api an interface that the entity implements

@@ -266,6 +266,18 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     @Override
+    public <P> StateWatch watchProgress(String id, Class<P> valueType,
+            StateWatch.Listener<ChildProgress<P>> listener) {
+        return this.hub.calls().watchProgress(null, id, valueType, listener);
+    }
+
+    @Override
+    public <P> StateWatch watchProgress(Class<?> api, String id, Class<P> valueType,
+            StateWatch.Listener<ChildProgress<P>> listener) {
+        return this.hub.calls().watchProgress(api, id, valueType, listener);
+    }
+
+    @Override
     public String send(HubMessage message) {
         return this.hub.calls().send(message);
     }

@@ -6,6 +6,9 @@ import java.util.Optional;
  * A subscription to the stored state of a child or entity. Its listener receives the
  * current state and then later ones, but never an older or rolled-back one. The watch
  * continues through moves, crashes and passivation, and does not keep an entity active.
+ * <p>
+ * A subscription to the {@linkplain ChildProgress progress} of running work has the same
+ * type, although its values are not stored.
  *
  * @see ProcessHubOperations#watch
  * @see StoredEntities#watch

@@ -92,6 +92,7 @@ final class Architecture {
         table.put("runtime", List.of("", "protocol", "registry", "logging"));
         table.put("store", List.of("", "protocol", "runtime"));
         table.put("json", List.of(""));
+        table.put("progress", List.of("", "protocol", "logging", "json"));
         table.put("monitor", List.of("", "protocol", "runtime"));
         table.put("chain", List.of("", "runtime", "monitor"));
         table.put("type", List.of("", "protocol", "runtime", "json", "chain"));
@@ -99,8 +100,8 @@ final class Architecture {
         table.put("event", List.of("", "runtime"));
         table.put("transaction", List.of("", "protocol", "runtime", "store", "json", "type", "state"));
         table.put("handover", with(table.get("transaction"), "transaction"));
-        table.put("query", with(table.get("transaction"), "handover"));
-        table.put("mailbox", with(table.get("transaction"), "monitor", "chain", "transaction"));
+        table.put("query", with(table.get("transaction"), "progress", "handover"));
+        table.put("mailbox", with(table.get("transaction"), "progress", "monitor", "chain", "transaction"));
         table.put("entity", with(table.get("mailbox"), "registry", "mailbox", "query"));
         table.put("message.limit", List.of("", "protocol", "runtime", "store", "state", "mailbox"));
         table.put("message", with(table.get("entity"), "entity", "message.limit"));
@@ -111,7 +112,7 @@ final class Architecture {
         table.put("hub",
                 with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "store", "json", "type", "state",
                         "event", "monitor", "transaction", "mailbox", "entity", "message", "message.limit", "query", "child", "range",
-                        "call", "source"));
+                        "call", "source", "progress"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime", "store"));
         table.put("hazelcast.tls", List.of("", "runtime"));
         table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "store", "hazelcast.wire", "hazelcast.tls"));

@@ -23,6 +23,7 @@ import io.processhub.internal.actuate.MovePage;
 import io.processhub.internal.actuate.OperatedHub;
 import io.processhub.internal.actuate.PlanPage;
 import io.processhub.internal.actuate.ProcessHubEndpointProperties;
+import io.processhub.internal.actuate.ProgressView;
 import io.processhub.internal.actuate.Query;
 import io.processhub.internal.actuate.RejectedRequestException;
 import io.processhub.internal.actuate.SanitizedValues;
@@ -95,7 +96,8 @@ public final class ProcessHubEndpoint {
     private static final int ACCEPTED = 202;
 
     private static final List<String> PARTS = List.of("members", "children", "child", "ended", "moves", "ring", "plan",
-            "schedules", "state", "summary", "entities", "entity", "messages", "message-groups", "message-pauses");
+            "schedules", "state", "summary", "entities", "entity", "messages", "message-groups", "message-pauses",
+            "progress");
 
     /**
      * The actions that respond only after they have completed. All other actions respond
@@ -170,7 +172,7 @@ public final class ProcessHubEndpoint {
      * @param part one of "members", {@code children}, {@code child}, {@code ended},
      * {@code moves}, {@code ring}, {@code plan}, {@code schedules}, {@code state},
      * {@code entities}, {@code entity}, {@code messages}, {@code message-groups},
-     * {@code message-pauses} and {@code summary}
+     * {@code message-pauses}, {@code progress} and {@code summary}
      * @param tag the tag to filter by ({@code children})
      * @param member the boot ID or address of the member to filter by ({@code children},
      * {@code moves}) or whose weight would change ({@code plan})
@@ -182,7 +184,7 @@ public final class ProcessHubEndpoint {
      * {@code entities}, {@code messages}, {@code
      * plan})
      * @param id the ID of a child or entity ({@code child}, {@code entity},
-     * {@code ended}, {@code moves}, {@code state})
+     * {@code ended}, {@code moves}, {@code progress}, {@code state})
      * @param join the address of a member that would join ({@code plan})
      * @param leave the boot ID or address of a member that would leave ({@code plan})
      * @param weight the weight of the member that would join or change ({@code plan})
@@ -270,6 +272,7 @@ public final class ProcessHubEndpoint {
             case "plan" -> PlanPage.of(hub, query);
             case "schedules" -> Map.of("schedules", ScheduleStatus.of(hub.operations()));
             case "state" -> StateView.of(hub, query.key(), values(context));
+            case "progress" -> ProgressView.of(hub, query, values(context));
             case "entities" -> EntityView.list(hub, query, values(context));
             case "entity" -> EntityView.find(hub, query, values(context));
             case "messages" -> new MessageOperations(hub).list(query, values(context));

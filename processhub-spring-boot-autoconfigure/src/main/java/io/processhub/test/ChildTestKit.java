@@ -671,6 +671,18 @@ public final class ChildTestKit implements AutoCloseable {
     }
 
     /**
+     * Return every value that the child has
+     * {@linkplain io.processhub.ChildWork#publishProgress published as its progress}.
+     * @param <P> the type of the values
+     * @param valueType the class of the values
+     * @return the values, oldest first
+     * @throws IllegalStateException if the child has not been started
+     */
+    public <P> List<P> progress(Class<P> valueType) {
+        return running().progress(valueType);
+    }
+
+    /**
      * Send a message to the child and wait for the reply.
      * @param <R> the type of the reply
      * @param message the message to send

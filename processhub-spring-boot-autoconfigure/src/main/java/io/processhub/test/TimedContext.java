@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
+import io.processhub.ChildWork;
 import io.processhub.MemberId;
 import io.processhub.ReceivedMessage;
 import io.processhub.Role;
@@ -115,6 +116,11 @@ record TimedContext(ChildContext<@Nullable Object> real, @Nullable ManualTime ti
     @Override
     public Optional<ReceivedMessage> message() {
         return this.real.message();
+    }
+
+    @Override
+    public ChildWork currentWork() {
+        return this.real.currentWork();
     }
 
 }

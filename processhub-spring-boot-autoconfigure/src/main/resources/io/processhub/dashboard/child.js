@@ -11,6 +11,7 @@ import {
 /** The page of one child. */
 
 const MAX_MOVES = 20;
+const MAX_PROGRESS = 10;
 
 const json = (value) => JSON.stringify(value, (key, part) => (typeof part === "bigint" ? JSON.rawJSON(String(part)) : part), 2);
 
@@ -37,6 +38,20 @@ function stateCard(context, state) {
     h("p", { class: "note" }, state.bytes > 0 && `${count(state.bytes, "byte")}. `, state.alarm && `The alarm is set for ${fullTime(state.alarm)}. `,
       `Read at ${clock(state.readAt)}.`));
 }
+
+export const loadProgress = (hub, id) => read(hub, "progress", { id, limit: MAX_PROGRESS }).then(({ running = [] }) => running, (error) => {
+  // A load balancer may have chosen a member of an earlier version.
+  if (error.status !== 404) {
+    throw error;
+  }
+  return [];
+});
+
+const progressValue = (work) => (work.status === "SHOWN" ? code(work.json, `Progress of ${work.method}`)
+  : empty(work.status === "HIDDEN" ? `The value is hidden. See ${SHOW_VALUES}.` : "The value is too large, or cannot be serialized."));
+
+export const progressCard = (running) => running?.length > 0 && card("progress", "Progress", null,
+  running.map((work) => [h("p", {}, `${work.method} is running.`), progressValue(work)]));
 
 const title = (id, ...rest) => [
   h("a", { class: "back", href: href("children") }, "← Children"),
@@ -72,7 +87,7 @@ const replicas = (summary, child) => child.replicas?.length > 0 && table([
   ["Restarts", (replica) => String(replica.restarts ?? 0)],
 ], child.replicas, (replica) => replica.member);
 
-function livePage(context, { child, moves, state }) {
+function livePage(context, { child, moves, state, progress }) {
   const { summary } = context;
   const status = childState(summary, child);
   const idle = ["PAUSED", "PENDING", "PASSIVATED"].includes(status);
@@ -99,6 +114,7 @@ function livePage(context, { child, moves, state }) {
         ])),
         movesCard(summary, moves)),
       h("div", { class: "stack" },
+        progressCard(progress),
         card("arguments", "Arguments", null, args === "null" ? empty("This child has no arguments.") : code(args, "Arguments"),
           args.includes('"******"') && h("p", { class: "note" }, `Some values are masked. See ${SHOW_VALUES}.`)),
         metadata.length > 0 && card("metadata", "Metadata", null, facts(metadata)),
@@ -112,7 +128,7 @@ export const child = {
   tab: "children",
 
   async load(hub, { id }, earlier) {
-    const [found, { moves = [] }] = await Promise.all([
+    const [found, { moves = [] }, progress] = await Promise.all([
       read(hub, "child", { id }).then((details) => ({ child: details }), (error) => {
         if (error.status !== 404) {
           throw error;
@@ -120,8 +136,9 @@ export const child = {
         return { ended: error.problem?.ended };
       }),
       read(hub, "moves", { id, limit: MAX_MOVES }),
+      loadProgress(hub, id),
     ]);
-    return { ...found, moves, state: found.child && await loadState(hub, found.child, earlier?.state) };
+    return { ...found, moves, progress, state: found.child && await loadState(hub, found.child, earlier?.state) };
   },
 
   render: (context, data) => (!data ? title(context.params.id) : data.child ? livePage(context, data) : endedPage(context, data)),

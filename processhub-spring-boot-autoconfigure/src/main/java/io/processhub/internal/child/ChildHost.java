@@ -16,6 +16,7 @@ import io.processhub.internal.mailbox.MemberWork;
 import io.processhub.internal.mailbox.RunningWork;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.state.Checkpoints;
 import io.processhub.internal.state.StateOffers;
@@ -41,7 +42,7 @@ public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers t
         ExecutionMonitor monitor = new ExecutionMonitor(ExecutionSettings.DEFAULT);
         return new ChildHost(types, checkpoints, new ChildTimers(checkpoints.entities()), monitor,
                 new HubContext("test", redundancy, ChildObserver.NONE, new ShutdownFlag()),
-                new Outputs(returnedCalls, StateOffers.NONE, ChildHost::ignore, ChildHost::ignore),
+                new Outputs(returnedCalls, StateOffers.NONE, ChildHost::ignore, ChildHost::ignore, new ProgressBoard(types.json())),
                 new Supervisor(ChildHost::ignore, lease, Deletions.NONE,
                         new MemberWork(monitor, Duration.ofMinutes(10))::track));
     }
@@ -86,9 +87,10 @@ public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers t
      * also runs on another member, and sends the state there to be merged; must not block
      * @param events receives events to publish to the application
      * @param deliveries makes a child execute its stored messages; must not block
+     * @param progress receives the progress of running work
      */
     public record Outputs(Consumer<List<IncomingCall>> returnedCalls, StateOffers stateOffers,
-            Consumer<ProcessHubEvent> events, Consumer<ChildKey> deliveries) {
+            Consumer<ProcessHubEvent> events, Consumer<ChildKey> deliveries, ProgressBoard progress) {
     }
 
     /**

@@ -14,6 +14,7 @@ import io.processhub.AlarmListener;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildLifecycle;
+import io.processhub.ChildProgress;
 import io.processhub.ChildRecord;
 import io.processhub.Claim;
 import io.processhub.Handover;
@@ -41,6 +42,7 @@ import io.processhub.internal.mailbox.MailboxWork;
 import io.processhub.internal.mailbox.ReplyGate;
 import io.processhub.internal.mailbox.RunningWork;
 import io.processhub.internal.monitor.JvmExit;
+import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
@@ -136,7 +138,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.executionState = new ExecutionState(host.lease(), threads(name).newThread(() -> runMainThread(null)),
                 this::restart);
         this.acting = new ActingClaim(start, host, this.executionState, this::onClaimApplied, () -> retire(true));
-        this.context = new IncarnationContext(start, this.executionState, this.acting, this.work, this::onContextUsed);
+        this.context = new IncarnationContext(start, this.executionState, this.acting, this.work,
+                host.outputs().progress(), this::onContextUsed);
         this.gate = new ReplyGate(() -> claim().state(), host.checkpoints().entities().clock(),
                 host.types().isPipelined(type()));
 
@@ -663,6 +666,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
                 if (this.executionState.phase() == ExecutionState.Phase.RUNNING) {
                     this.mailbox.openWhenReady(instance.bean(), ChildMethods.of(instance.type()));
                     activate();
+                    this.main.swapWork(new WorkHandle(key(), "run"));
                     instance.process().run(this.context);
                 }
             }
@@ -684,6 +688,7 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         Duration grace = this.executionState.timeLeft(this.context.spec().shutdown());
         this.executionState.returned();
         ExitReason reason = reason(thrown);
+        endRun(reason);
         this.mailbox.end(grace);
         if (this.executionState.phase() != ExecutionState.Phase.FROZEN || !freezing().handOverOrResume()) {
             return reason;
@@ -691,6 +696,17 @@ public final class Incarnation implements TimedChild, MailboxOwner {
         this.lifecycleNotifier.resumed();
         this.mailbox = newMailbox();
         return null;
+    }
+
+    private void endRun(ExitReason reason) {
+        WorkHandle run = this.main.swapWork(null);
+        if (run != null) {
+            run.end(switch (reason) {
+                case ExitReason.Completed _ -> ChildProgress.Status.COMPLETED;
+                case ExitReason.Failed _ -> ChildProgress.Status.FAILED;
+                case ExitReason.Stopped _ -> ChildProgress.Status.LOST;
+            });
+        }
     }
 
     private ExitReason reason(@Nullable Throwable thrown) {

@@ -10,6 +10,7 @@ import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
 import io.processhub.ChildStateException;
+import io.processhub.ChildWork;
 import io.processhub.Claim;
 import io.processhub.Handover;
 import io.processhub.MemberId;
@@ -18,6 +19,8 @@ import io.processhub.Role;
 import io.processhub.internal.handover.HandoverBinding;
 import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.RunningWork;
+import io.processhub.internal.progress.ProgressBoard;
+import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.type.ChildTypes;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,8 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     private final ActingClaim acting;
 
     private final RunningWork work;
+
+    private final ProgressBoard progress;
 
     private final Runnable onUse;
 
@@ -61,7 +66,8 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
      * checkpoint or sleeps
      */
     IncarnationContext(Effect.StartChild start, ExecutionState executionState, ActingClaim acting, RunningWork work,
-            Runnable onUse) {
+            ProgressBoard progress, Runnable onUse) {
+        this.progress = progress;
         this.work = work;
         this.spec = start.spec();
         this.claim = start.claim();
@@ -195,6 +201,17 @@ public final class IncarnationContext implements ChildContext<@Nullable Object> 
     @Override
     public Optional<ReceivedMessage> message() {
         return Optional.ofNullable(ChildIdentity.currentMessage());
+    }
+
+    @Override
+    public ChildWork currentWork() {
+        WorkHandle current = ChildIdentity.currentWork();
+        if (current == null || !current.key().equals(key())) {
+            throw new IllegalStateException("The current thread is executing no work of child '" + key()
+                    + "'. Call currentWork() at the beginning of a call, message, alarm or run method,"
+                    + " and pass the result to other threads.");
+        }
+        return current.publishingTo(this.progress);
     }
 
     @Override

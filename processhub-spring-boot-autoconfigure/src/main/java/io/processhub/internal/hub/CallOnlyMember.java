@@ -92,6 +92,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
 
         @Override
         public void absent(String node) {
+            CallOnlyMember.this.calling.notifications().absent(node);
             CallOnlyMember.this.workers.absent(node);
         }
 

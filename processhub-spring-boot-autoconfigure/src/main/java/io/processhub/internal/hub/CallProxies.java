@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.ChildProgress;
 import io.processhub.Hub;
 import io.processhub.HubMessage;
 import io.processhub.MemberId;
@@ -135,6 +136,13 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
     @Override
     public <S> StateWatch watch(String id, Class<S> stateType, StateWatch.Listener<S> listener) {
         return this.hub.watches().watch(ChildKey.of(id), stateType, listener);
+    }
+
+    @Override
+    public <P> StateWatch watchProgress(@Nullable Class<?> api, String id, Class<P> valueType,
+            StateWatch.Listener<ChildProgress<P>> listener) {
+        ChildKey key = (api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id);
+        return this.hub.watches().progress().watch(key, valueType, this.types.json(), listener);
     }
 
     @Override

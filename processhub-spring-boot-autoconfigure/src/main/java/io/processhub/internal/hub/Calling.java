@@ -13,6 +13,7 @@ import io.processhub.MemberId;
 import io.processhub.coordination.LeaseSettings;
 import io.processhub.internal.call.CallRoutes;
 import io.processhub.internal.call.HubCalls;
+import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.WatchNotifications;
 import io.processhub.internal.store.HubStores;
@@ -38,6 +39,8 @@ final class Calling implements CallRoutes {
 
     private final WatchNotifications notifications;
 
+    private final ProgressBoard progress;
+
     Calling(HubSetup setup, MemberContext member) {
         this.setup = setup;
         this.member = member;
@@ -47,7 +50,9 @@ final class Calling implements CallRoutes {
         this.calls = new HubCalls(setup.hubId(), this, setup.types().json(), setup.cluster(), member.executor(),
                 member.gate()::requireCalls, setup.observer(), member.firstNumber(),
                 setup.execution().maxQueuedBytes());
-        this.notifications = new WatchNotifications(setup.watches(), setup.cluster());
+        this.progress = new ProgressBoard(setup.types().json());
+        this.notifications = new WatchNotifications(setup.watches(), setup.cluster(), this.progress);
+        this.progress.onChange(this.notifications::progressed);
     }
 
     @Override
@@ -116,6 +121,10 @@ final class Calling implements CallRoutes {
 
     EntityStarts starts() {
         return this.starts;
+    }
+
+    ProgressBoard progress() {
+        return this.progress;
     }
 
     WatchNotifications notifications() {

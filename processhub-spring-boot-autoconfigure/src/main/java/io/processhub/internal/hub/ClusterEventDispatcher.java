@@ -62,6 +62,7 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
 
     @Override
     public void absent(String node) {
+        this.calling.notifications().absent(node);
         this.view.post(new CoordinatorInput.Absent(node));
     }
 

@@ -24,6 +24,7 @@ import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.message.Receivers;
 import io.processhub.internal.message.limit.Members;
 import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.progress.ProgressBoard;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.range.EntityDirectory;
 import io.processhub.internal.range.EntityEvents;
@@ -80,7 +81,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 new Members(member.id(), this, setup.cluster(), setup.execution().connections()));
         this.sender = new MessageSender(setup.hubId(), this.delivery, setup.states(), setup.types().json(),
                 setup.observer());
-        this.threads = new ChildThreads(createHost(monitor), member.scheduler(), locator::isClaimed);
+        this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(), locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
                 setup.cluster(), this::isQuiet);
         this.entityRequests = createEntityRequests(calling.starts());
@@ -90,7 +91,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
         this.calls.deliverTo(this.incoming);
     }
 
-    private ChildHost createHost(ExecutionMonitor monitor) {
+    private ChildHost createHost(ExecutionMonitor monitor, ProgressBoard progress) {
         ChildTimers timers = new ChildTimers(this.setup.states().entities(), this.member.background(),
                 this.checkpoints.memory());
         this.checkpoints.onWritten(timers::written);
@@ -98,8 +99,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 new ChildHost.HubContext(this.setup.hubId(), this.member.view().ownership().redundancy(),
                         this.setup.observer(), new ShutdownFlag()),
                 new ChildHost.Outputs(this.incoming::returnCalls,
-                        new StateOffers(this::mayBeMerging, this.calls::merge), this.setup.listener(),
-                        this.delivery::deliver),
+                        new StateOffers(this::mayBeMerging, this.calls::merge), this.setup.listener(), this.delivery::deliver, progress),
                 new ChildHost.Supervisor(this::onChildInput, this.member.lease(), Deletions.NONE,
                         this.runningWork::track));
     }

@@ -110,6 +110,7 @@ final class HubRun {
         this.member.background().close(reason);
         requests().failAll(reason);
         calls().failAll(reason);
+        this.calling.notifications().disconnect();
     }
 
     MemberContext member() {

@@ -125,6 +125,9 @@ final class CallExecution extends MailboxExecution {
 
     @Override
     void reply() {
+        if (this.result instanceof CallResult.Failed) {
+            this.piece.handle().fail();
+        }
         if (this.result != null) {
             this.callee.owner().reply(this.call, this.result);
         }

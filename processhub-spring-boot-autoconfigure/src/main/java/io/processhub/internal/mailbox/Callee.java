@@ -84,6 +84,7 @@ public final class Callee {
     void execute(MailboxWork work, ChildIdentity identity, RunningWork.Piece piece) {
         CodeOwner child = new CodeOwner(work.key(), this.owner.gate().child().child().type(), identity.monitor(),
                 identity, this.owner.transactionOwner());
+        identity.swapWork(piece.handle());
         switch (work) {
             case Invocation call -> new CallExecution(call, this, child, piece).run();
             case LocalTask task -> new TaskExecution(task, this, child, piece).run();
@@ -134,6 +135,7 @@ public final class Callee {
         if (!result.isDone()
                 && outcome.gate().release(running, outcome.unit()::suspend) instanceof CallResult.Failed unconfirmed) {
             removePendingReply(token);
+            token.handle().fail();
             call.reply(unconfirmed);
             return;
         }
@@ -176,9 +178,12 @@ public final class Callee {
         }
     }
 
-    private void sendReply(Object token, CallOutcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
+    private void sendReply(RunningWork.Piece token, CallOutcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
         Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
                 : failure;
+        if (cause != null) {
+            token.handle().fail();
+        }
         if (beginCompletion(token) || outcome.mayWait() || UnitOfWork.current() != null) {
             try {
                 if (cause == null) {
@@ -189,6 +194,9 @@ public final class Callee {
                 cause = ex;
             }
             CallResult result = (cause == null) ? outcome.returned(reply) : outcome.threw(cause);
+            if (result instanceof CallResult.Failed) {
+                token.handle().fail();
+            }
             MailboxWork open = removePendingReply(token);
             if (open != null) {
                 open.reply(result);

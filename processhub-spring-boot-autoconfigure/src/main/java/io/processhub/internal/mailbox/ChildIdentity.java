@@ -8,6 +8,7 @@ import io.processhub.ChildKey;
 import io.processhub.ProcessHubException;
 import io.processhub.ReceivedMessage;
 import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.runtime.ThreadContext;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,8 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
     private volatile @Nullable CallDependency awaited;
 
     private volatile int checks;
+
+    private volatile @Nullable WorkHandle work;
 
     /** Create the object that represents a child's main thread. */
     public ChildIdentity(ExecutionMonitor monitor, ChildKey key) {
@@ -70,6 +73,19 @@ public final class ChildIdentity implements ThreadContext.Identity, ExecutionMon
     public static @Nullable ChildKey currentKey() {
         ChildIdentity current = current();
         return (current != null) ? current.key : null;
+    }
+
+    /** Return the work that the current thread is executing, if any. */
+    public static @Nullable WorkHandle currentWork() {
+        ChildIdentity current = current();
+        return (current != null) ? current.work : null;
+    }
+
+    /** Set the work that this thread executes, and return the previous one. */
+    public @Nullable WorkHandle swapWork(@Nullable WorkHandle next) {
+        WorkHandle previous = this.work;
+        this.work = next;
+        return previous;
     }
 
     /** Return the message that the current thread is executing, if any. */

@@ -57,6 +57,9 @@ abstract sealed class MailboxExecution extends Execution permits CallExecution, 
         catch (Throwable ex) {
             abort(ex);
         }
+        if (this.failure != null) {
+            this.piece.handle().fail();
+        }
     }
 
     /** Once the unit has begun, a failure is only recorded, for {@link #commit()}. */

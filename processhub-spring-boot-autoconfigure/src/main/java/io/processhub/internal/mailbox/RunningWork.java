@@ -12,13 +12,16 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildProgress;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.JvmExit;
+import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.LazyCollections;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.time.Time;
+import io.processhub.internal.type.ChildMethods;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -209,6 +212,12 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
     }
 
     private void remove(Piece piece) {
+        if (piece.parts > 0) {
+            piece.handle.end(ChildProgress.Status.LOST);
+        }
+        else {
+            piece.handle.end();
+        }
         this.running = LazyCollections.without(this.running, piece);
         Wait current = this.wait;
         if (current != null && current.onEnded != null && current.awaited.remove(piece) && current.awaited.isEmpty()) {
@@ -285,6 +294,8 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
 
         private final String method;
 
+        private final WorkHandle handle;
+
         private final long since = Time.nanos();
 
         private @Nullable Thread thread;
@@ -299,6 +310,11 @@ public final class RunningWork implements ExecutionMonitor.Backlog {
         private Piece(ChildKey key, String method) {
             this.key = key;
             this.method = method;
+            this.handle = new WorkHandle(key, method.equals(ChildMethods.RECEIVE) ? "receive" : method);
+        }
+
+        WorkHandle handle() {
+            return this.handle;
         }
 
         private boolean isSection() {

@@ -104,7 +104,12 @@ final class TaskExecution extends MailboxExecution {
         if (stage != null) {
             RunningWork.Piece continued = this.piece;
             continued.continueElsewhere(Time.nanos());
-            stage.whenComplete((_, _) -> continued.end());
+            stage.whenComplete((_, thrown) -> {
+                if (thrown != null) {
+                    continued.handle().fail();
+                }
+                continued.end();
+            });
         }
         unit.finish(null);
     }

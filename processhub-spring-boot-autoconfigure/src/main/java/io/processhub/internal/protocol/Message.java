@@ -297,9 +297,10 @@ public sealed interface Message
      * @param ended children that the sender no longer watches
      * @param changed children that the receiver watches, and whose states may have
      * changed
+     * @param progress the subscriptions to progress, and its values
      */
-    record Watching(String node, List<ChildKey> watched, List<ChildKey> ended,
-            List<ChildKey> changed) implements Message {
+    record Watching(String node, List<ChildKey> watched, List<ChildKey> ended, List<ChildKey> changed,
+            @Nullable ProgressExchange progress) implements Message {
     }
 
     /**

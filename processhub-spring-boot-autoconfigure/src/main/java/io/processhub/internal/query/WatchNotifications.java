@@ -10,7 +10,10 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.logging.EscapingLogger;
+import io.processhub.internal.progress.ProgressBoard;
+import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.ProgressExchange;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.CoalescingTasks;
 import io.processhub.internal.runtime.Job;
@@ -21,6 +24,7 @@ import org.slf4j.Logger;
  * Tells members when a state that they watch has been written. Each member announces its
  * subscriptions to all others, so that they follow a child wherever it runs. It repeats
  * that, and reads all watched states, every few seconds and when the members change.
+ * The same messages carry the progress of running work; see {@link ProgressLink}.
  * Thread-safe.
  */
 public final class WatchNotifications {
@@ -34,6 +38,11 @@ public final class WatchNotifications {
     private final Watches watches;
 
     private final Cluster cluster;
+
+    private final ProgressBoard board;
+
+    /** Unlike the peers, these include the local node. */
+    private final Map<String, ProgressLink> links = new ConcurrentHashMap<>();
 
     private final Map<String, Peer> peers = new ConcurrentHashMap<>();
 
@@ -57,7 +66,8 @@ public final class WatchNotifications {
 
     private final Job job = Job.onDemand(Job.TICK, "renew the watches", this::renew).orEvery(Duration.ofNanos(RENEWAL));
 
-    public WatchNotifications(Watches watches, Cluster cluster) {
+    public WatchNotifications(Watches watches, Cluster cluster, ProgressBoard board) {
+        this.board = board;
         this.watches = watches;
         this.cluster = cluster;
     }
@@ -75,7 +85,45 @@ public final class WatchNotifications {
         this.peers.keySet().retainAll(others);
         others.forEach((node) -> this.peers.computeIfAbsent(node, (_) -> new Peer(new ConcurrentHashMap<>(),
                 ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet())));
+        connect(nodes);
         renewSoon();
+    }
+
+    private synchronized void connect(List<String> nodes) {
+        ProgressWatches progress = this.watches.progress();
+        // A snapshot must not be acknowledged before the watches accept its node.
+        progress.connect(Set.copyOf(nodes), this::progressInterestChanged);
+        this.links.keySet().retainAll(nodes);
+        nodes.forEach((node) -> this.links.computeIfAbsent(node, (_) -> new ProgressLink(node, this.board, progress)));
+    }
+
+    /** Report all watched work as lost, because no further message arrives. */
+    public synchronized void disconnect() {
+        if (!this.links.isEmpty()) {
+            connect(List.of());
+        }
+    }
+
+    /** Record that a node does not run the hub. */
+    public void absent(String node) {
+        this.watches.progress().lost(node);
+    }
+
+    private void progressInterestChanged(ChildKey key) {
+        this.job.wake();
+        this.links.forEach((node, link) -> {
+            link.announce(key);
+            this.senders.request(node);
+        });
+    }
+
+    /** Record that local work has published a value or has ended. Never blocks. */
+    public void progressed(WorkHandle work) {
+        this.links.forEach((node, link) -> {
+            if (link.changed(work)) {
+                this.senders.request(node);
+            }
+        });
     }
 
     public void renewSoon() {
@@ -102,6 +150,12 @@ public final class WatchNotifications {
 
     public void receive(Message.Watching message) {
         message.changed().forEach(this.watches::changed);
+        ProgressLink link = this.links.get(message.node());
+        ProgressExchange progress = message.progress();
+        if (link != null && progress != null) {
+            link.receive(progress, Time.nanos() + 3 * RENEWAL);
+            this.senders.request(message.node());
+        }
         Peer peer = this.peers.get(message.node());
         if (peer != null) {
             message.ended().forEach(peer.watched()::remove);
@@ -117,11 +171,17 @@ public final class WatchNotifications {
 
     private void send(String node) {
         Peer peer = this.peers.get(node);
+        List<ChildKey> watched = new ArrayList<>();
+        List<ChildKey> ended = new ArrayList<>();
+        List<ChildKey> changed = new ArrayList<>();
         if (peer != null) {
-            List<ChildKey> watched = new ArrayList<>();
-            List<ChildKey> ended = new ArrayList<>();
             take(peer.unannounced()).forEach((key) -> (this.watches.keys().contains(key) ? watched : ended).add(key));
-            this.cluster.send(node, new Message.Watching(this.self, watched, ended, take(peer.changed())));
+            changed.addAll(take(peer.changed()));
+        }
+        ProgressLink link = this.links.get(node);
+        ProgressExchange progress = (link != null) ? link.next() : null;
+        if (progress != null || !watched.isEmpty() || !ended.isEmpty() || !changed.isEmpty()) {
+            this.cluster.send(node, new Message.Watching(this.self, watched, ended, changed, progress));
             LockSupport.parkNanos(SEND_PAUSE);
         }
     }
@@ -138,12 +198,14 @@ public final class WatchNotifications {
         if (now - this.nextRenewal >= 0) {
             this.nextRenewal = now + RENEWAL;
             this.peers.values().forEach((peer) -> peer.watched().values().removeIf((expiry) -> now - expiry > 0));
+            this.links.values().forEach(ProgressLink::dropExpired);
+            this.watches.progress().keys().forEach(this::progressInterestChanged);
             for (ChildKey key : this.watches.keys()) {
                 interestChanged(key);
                 this.watches.changed(key);
             }
         }
-        return !this.watches.keys().isEmpty();
+        return !this.watches.keys().isEmpty() || !this.watches.progress().keys().isEmpty();
     }
 
 }

@@ -1,6 +1,5 @@
 package io.processhub.internal.query;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -28,7 +27,6 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.runtime.CoalescingTasks;
-import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.DurableStateStore;
@@ -54,8 +52,7 @@ public final class Watches {
 
     private static final long POLL_INTERVAL = Duration.ofSeconds(1).toNanos();
 
-    /** How long the application has to close a watch whose client has left. */
-    private static final Duration CLOSE_GRACE = Duration.ofSeconds(5);
+    private final ProgressWatches progress = new ProgressWatches();
 
     private final StateReader reader;
 
@@ -123,6 +120,10 @@ public final class Watches {
     /** Return a live view of the watched children. */
     public Set<ChildKey> keys() {
         return this.subscriptions.keySet();
+    }
+
+    public ProgressWatches progress() {
+        return this.progress;
     }
 
     /** Read a child's state again if it is watched. Never blocks. */
@@ -256,26 +257,17 @@ public final class Watches {
 
     }
 
-    private final class Watcher<S> implements StateWatch {
-
-        private final ChildKey key;
+    private final class Watcher<S> extends ListenerWatch<S> {
 
         private final Class<S> type;
-
-        private final Listener<S> listener;
 
         private final AtomicReference<@Nullable Value> next = new AtomicReference<>();
 
         private volatile boolean started;
 
-        private volatile boolean closed;
-
-        private volatile boolean closedByApplication;
-
         Watcher(ChildKey key, Class<S> type, Listener<S> listener) {
-            this.key = key;
+            super(key, listener, Watches.this.warnings);
             this.type = type;
-            this.listener = listener;
         }
 
         void offer(Value value) {
@@ -286,51 +278,21 @@ public final class Watches {
 
         void deliver() {
             Value value = this.next.getAndSet(null);
-            if (value == null || this.closed) {
-                return;
-            }
-            Optional<S> state = Optional.ofNullable(value.state())
-                .map((bytes) -> Watches.this.reader.decode(this.key, value.type(), bytes, this.type));
-            try {
-                this.listener.onState(state);
-            }
-            catch (Exception | Error ex) {
-                end();
-                // An IOException is how a listener learns that its client has left.
-                if (!(ex instanceof IOException)) {
-                    Scheduler.SHARED.after(CLOSE_GRACE, () -> warnUnlessClosed(ex), () -> !this.closedByApplication);
-                }
-                log.debug("The listener of a watch of child {} has thrown an exception.", this.key, ex);
-            }
-        }
-
-        /**
-         * An {@code SseEmitter} that has timed out or lost its client rejects states
-         * shortly before its completion callback closes the watch. That is no failure.
-         */
-        private void warnUnlessClosed(Throwable failure) {
-            if (!this.closedByApplication) {
-                Watches.this.warnings.warn(failure.getClass(),
-                        "A watch of child {} has ended, because its listener failed: {}", this.key,
-                        FailureText.withRoot(failure), failure);
+            if (value != null && !isClosed()) {
+                notifyListener(Optional.ofNullable(value.state())
+                    .map((bytes) -> Watches.this.reader.decode(key(), value.type(), bytes, this.type)));
             }
         }
 
         @Override
-        public void close() {
-            this.closedByApplication = true;
-            end();
-        }
-
-        private void end() {
-            this.closed = true;
-            Subscription rest = Watches.this.subscriptions.computeIfPresent(this.key, (_, shared) -> {
+        void unsubscribe() {
+            Subscription rest = Watches.this.subscriptions.computeIfPresent(key(), (_, shared) -> {
                 shared.watchers.remove(this);
                 shared.joining.remove(this);
                 return shared.watchers.isEmpty() ? null : shared;
             });
             if (rest == null) {
-                Watches.this.interestChanged.accept(this.key);
+                Watches.this.interestChanged.accept(key());
             }
         }
 

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -48,6 +50,7 @@ import io.processhub.internal.mailbox.MailboxWork;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.OutgoingCall;
 import io.processhub.internal.message.MessageEncoder;
+import io.processhub.internal.progress.WorkHandle;
 import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.protocol.EntityKeys;
@@ -114,6 +117,8 @@ public final class StandaloneChildRunner {
     private final ChildHost host;
 
     private final AtomicLong calls = new AtomicLong();
+
+    private final Queue<Optional<Json>> progress = new ConcurrentLinkedQueue<>();
 
     private final CompletableFuture<ExitReason> end = new CompletableFuture<>();
 
@@ -241,6 +246,7 @@ public final class StandaloneChildRunner {
         this.spec = spec.args(types.encode(spec));
         this.claim = new Claim(MEMBER, isEntity() ? 0 : 1, role, Claim.State.STARTING, 1, null);
         this.run = isEntity() ? null : new Run(this.claim);
+        this.host.outputs().progress().onChange(this::recordProgress);
     }
 
     private boolean isEntity() {
@@ -304,6 +310,22 @@ public final class StandaloneChildRunner {
     public Optional<String> stateJson() {
         return Optional.ofNullable(StateEnvelope.decode(this.states.bytes()).state())
             .map((state) -> new String(state, StandardCharsets.UTF_8));
+    }
+
+    private void recordProgress(WorkHandle work) {
+        if (work.isRunning()) {
+            this.progress.add(Optional.ofNullable(work.report().json()));
+        }
+    }
+
+    /** Return the published values as a watcher would read them. */
+    @SuppressWarnings("unchecked")
+    public <P> List<P> progress(Class<P> type) {
+        return this.progress.stream()
+            .map((value) -> value
+                .orElseThrow(() -> new AssertionError("a published value cannot be serialized; see the log")))
+            .map((value) -> (P) Objects.requireNonNull(this.json.readReply(value.text(), type)))
+            .toList();
     }
 
     /** Pass calls to the child, activating it first if it is an entity. */

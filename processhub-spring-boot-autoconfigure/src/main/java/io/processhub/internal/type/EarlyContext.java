@@ -9,6 +9,7 @@ import java.util.Optional;
 import io.processhub.ChildContext;
 import io.processhub.ChildKey;
 import io.processhub.ChildSpec;
+import io.processhub.ChildWork;
 import io.processhub.MemberId;
 import io.processhub.ReceivedMessage;
 import io.processhub.Role;
@@ -147,6 +148,11 @@ public final class EarlyContext implements ChildContext<@Nullable Object> {
     @Override
     public Optional<ReceivedMessage> message() {
         return begun().message();
+    }
+
+    @Override
+    public ChildWork currentWork() {
+        return begun().currentWork();
     }
 
 }

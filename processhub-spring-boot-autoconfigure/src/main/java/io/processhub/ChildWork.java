@@ -1,0 +1,28 @@
+package io.processhub;
+
+/**
+ * One execution of a child's call, message, alarm, listener, scheduled method or
+ * {@code run} method. Instances are thread-safe, so the method can pass its instance to
+ * callbacks on other threads.
+ *
+ * @see ChildContext#currentWork()
+ */
+public interface ChildWork {
+
+    /**
+     * Publish the progress of this work to its
+     * {@linkplain HubCallOperations#watchProgress(String, Class, StateWatch.Listener)
+     * watchers}, replacing the previous value. The value is not stored, and is not part
+     * of a transaction. This method never waits for a watcher, and does nothing once the
+     * work has ended.
+     * <p>
+     * Values are transferred as JSON. Immutable ones (strings, numbers, time values,
+     * enums, and records of these) are serialized only when a watcher needs them. Any
+     * other value is copied at once, so the caller may modify it afterward. A value that
+     * cannot be serialized, or exceeds {@code processhub.max-message-size}, causes a
+     * warning and does not fail the work.
+     * @param value the whole progress, such as a percentage or the text so far
+     */
+    void publishProgress(Object value);
+
+}
