@@ -38,6 +38,7 @@ import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.processhub.durability.UnsupportedDatabaseException;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.message.DeliveryRules;
+import io.processhub.internal.message.MessageWait;
 import io.processhub.internal.range.HostedRange;
 import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.registry.RegistryView;
@@ -175,7 +176,7 @@ final class Architecture {
     /** Classes that must not use frameworks, threads, clocks or randomness. */
     private static DescribedPredicate<JavaClass> pure() {
         return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
-            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, AdmissionPolicy.class,
+            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, MessageWait.class, AdmissionPolicy.class,
                     HostedRange.class, RangeRules.class))
             .and(not(belongToAnyOf(HubProcess.class, HubEntity.class)))
             .as("pure classes");

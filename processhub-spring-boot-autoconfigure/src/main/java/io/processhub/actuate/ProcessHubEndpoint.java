@@ -184,7 +184,8 @@ public final class ProcessHubEndpoint {
      * {@code entities}, {@code messages}, {@code
      * plan})
      * @param id the ID of a child or entity ({@code child}, {@code entity},
-     * {@code ended}, {@code moves}, {@code progress}, {@code state})
+     * {@code ended}, {@code moves}, {@code progress}, {@code state}), or of the receiver
+     * ({@code messages})
      * @param join the address of a member that would join ({@code plan})
      * @param leave the boot ID or address of a member that would leave ({@code plan})
      * @param weight the weight of the member that would join or change ({@code plan})

@@ -2,6 +2,8 @@ import { deleteEntity, replaceState } from "./actions.js";
 import { read } from "./api.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
+import { messageRows } from "./messages.js";
+import { moveList } from "./moves.js";
 import { href } from "./route.js";
 import {
   WITHHELD, card, childLink, code, count, empty, errorNotice, errorText, facts, fullTime, heading, pill, relativeTime, statePill, table,
@@ -60,23 +62,40 @@ const details = (found) => [
     h("p", { class: "note" }, "An error remains on record after its cause has been fixed.")),
 ];
 
+const MAX_MESSAGES = 20;
+
+/** The page also works while the messages are unavailable. A message that fails during these requests is listed once. */
+const loadMessages = async (hub, id, summary) => (await summary).messages
+  && Promise.all(["pending", "dead", "compensated"].map((state) => read(hub, "messages", { id, state, limit: MAX_MESSAGES })))
+    .then((pages) => ({ found: [...new Map(pages.flatMap((page) => page.messages ?? []).map((message) => [message.id, message])).values()] }),
+      (error) => ({ found: [], problem: error.message }));
+
+const messagesCard = (context, { found, problem }) => card("entity-messages", "Waiting and failed messages", null,
+  found.length > 0 ? messageRows(context, found) : empty(problem ?? "No messages were found."),
+  h("p", { class: "note" }, `Up to ${MAX_MESSAGES} messages are listed for each state. Only the hub's latest 10,000 failed messages are searched.`));
+
 export const entity = {
   title: ({ id }) => id,
 
   tab: "entities",
 
-  load: (hub, { type, id }) => read(hub, "entity", { type, id }).then((found) => ({ found }), (error) => {
-    if (error.status !== 404) {
-      throw error;
-    }
-    return { missing: true };
-  }),
+  async load(hub, { type, id }, earlier, summary) {
+    const key = `@entity/${type}/${id}`;
+    const [stored, messages, { moves = [] }] = await Promise.all([
+      read(hub, "entity", { type, id }).then((found) => ({ found }), (error) => (error.status === 404 ? { missing: true } : Promise.reject(error))),
+      loadMessages(hub, key, summary),
+      read(hub, "moves", { id: key, limit: 1 }),
+    ]);
+    return { ...stored, messages, moves };
+  },
 
-  render: (context, { found, missing } = {}) => [
+  render: (context, { found, missing, messages, moves } = {}) => [
     h("a", { class: "back", href: href("entities", { type: context.params.type }) }, "← Entities"),
     h("div", { class: "title" }, heading(h("span", { class: "id" }, context.params.id)),
       found && [status(found), h("div", { class: "buttons" }, replaceState(context, found), deleteEntity(context, found))]),
     found && details(found),
     missing && card("missing", "Not found", null, empty("This entity is neither stored nor active.")),
+    messages && messagesCard(context, messages),
+    found && card("last-move", "Last move", null, moveList(context.summary, moves, "This member has no record of a move.")),
   ],
 };

@@ -14,10 +14,31 @@ const KINDS = [["dead", "Dead letters"], ["pending", "Pending"], ["compensated",
 const args = (message) => (message.argsStatus === "SHOWN" ? code(message.args, `Arguments of ${message.id}`)
   : h("span", { class: "quiet" }, message.argsStatus === "HIDDEN" ? `Hidden. See ${SHOW_VALUES}.` : "Too large to show."));
 
-const rows = (context, found) => table([
-  ["Message", ({ id, receiver, method, sender, error, group, priority }) => [childLink(receiver), h("code", {}, method), h("small", { title: `Sent by ${sender}` }, id),
+const CAUSES = {
+  TIME: "Not due yet",
+  RETRY: "Waits for a retry",
+  POSTPONEMENT: "Postponed",
+  PAUSE: "Paused",
+  EARLIER_MESSAGE: "Waits for an earlier message",
+  LIMIT: "Waits for its turn",
+  RECEIVER: "Waits for its receiver",
+  RELEASE: "Waits for a release that supports it",
+  RUNNING: "Running",
+  READY: "Ready to start",
+};
+
+const STATES = { PENDING: "Pending", DEAD: "Dead letter", COMPENSATED: "Compensated" };
+
+const status = ({ state, cause, nextAttemptAt, blockedBy, pause, limit }) => [CAUSES[cause] ?? STATES[state],
+  pause && h("small", {}, `Messages of ${selection(pause)}, by ${pause.by}`), limit && h("small", {}, `Limit ${limit}`),
+  blockedBy && h("small", {}, `Behind ${blockedBy}`), nextAttemptAt && h("small", {}, "Next attempt ", relativeTime(nextAttemptAt))];
+
+export const messageRows = (context, found) => table([
+  ["Message", ({ id, receiver, method, sender, error, errorSummary, group, priority }) => [childLink(receiver), h("code", {}, method), h("small", { title: `Sent by ${sender}` }, id),
     group && h("small", {}, `Group ${group}`), priority !== "NORMAL" && h("small", {}, `Priority ${priority.toLowerCase()}`),
+    error === "******" && errorSummary && h("code", {}, errorSummary),
     error && h("code", { class: "error" }, errorText(error))], "lead wide"],
+  ["Status", status, "lead"],
   ["Arguments", args, "lead"],
   ["Due", ({ dueAt }) => relativeTime(dueAt)],
   ["Failed attempts", ({ attempts }) => attempts],
@@ -95,7 +116,7 @@ export const messages = {
         !context.summary.messages ? empty("Messages need a database. See processhub.durability.store.") : [
           filterForm(context, (input, select) => [select("state", "State", KINDS), input("search", "Search", "Receiver, method or error"),
             input("type", "Type", "Exact type"), input("group", "Group", "Exact group")]),
-          page && (page.messages?.length > 0 ? rows(context, page.messages)
+          page && (page.messages?.length > 0 ? messageRows(context, page.messages)
             : empty(search || type || group ? "No messages on this page match the filters." : "No messages are in this state.")),
           pager(context, page, count(page?.messages?.length ?? 0, "message")),
         ]),

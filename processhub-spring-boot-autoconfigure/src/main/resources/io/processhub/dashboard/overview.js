@@ -43,7 +43,7 @@ function issues(context) {
     messages?.dead > 0 && issue("bad", "dead", countMessages(messages.dead, "dead letter"),
       line("Dead letters are kept until you retry or discard them."), showAll("dead letters", {}, "messages")),
     messages?.late && issue("warn", "late", "Messages are late",
-      line(`${countMessages(messages.due, "message")} due. The oldest has waited for ${duration(messages.oldestSeconds * 1000)}.`),
+      line(`${countMessages(messages.due, "message")} due. One could have started ${duration(messages.overdueSeconds * 1000)} ago.`),
       showAll("pending messages", { state: "pending" }, "messages")),
     warnings.map(({ title, detail }) => issue("warn", title, title, line(detail))),
     movesPaused && issue("warn", "moves", "Moves are paused", line("Children move only if their member leaves or is lost."), resumeMoves(context)),

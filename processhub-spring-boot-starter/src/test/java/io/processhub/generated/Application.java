@@ -136,11 +136,15 @@ class Application {
 
     /** Discard the pending messages of a group, as the endpoint does. */
     Object discard(String group) {
-        MessageDelivery delivery = this.context.getBean(LocalHub.class).messages();
+        MessageDelivery delivery = messages();
         MessageStore store = delivery.requireDatabase().messages();
         return store.discardAll(store
             .list(StoredMessage.Status.PENDING, null, 10, (message) -> group.equals(MessageEncoder.groupOf(message)))
             .messages(), delivery.now());
+    }
+
+    MessageDelivery messages() {
+        return this.context.getBean(LocalHub.class).messages();
     }
 
     HookRegistry hooks() {

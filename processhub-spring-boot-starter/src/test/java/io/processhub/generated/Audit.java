@@ -251,7 +251,9 @@ final class Audit {
 
     /** The hub reports the application's own exceptions, and the restarts they cause. */
     private boolean isExpected(String report) {
-        return report.contains(Work.FAILURE) || report.startsWith("ChildRestarted")
+        boolean compensated = this.plan.has(Feature.COMPENSATED_MESSAGES) && report.contains("RefusedException")
+                && (report.contains("has sent its onFailure message") || report.contains("have been compensated"));
+        return compensated || report.contains(Work.FAILURE) || report.startsWith("ChildRestarted")
                 && report.contains(Feature.RUN_METHODS + "-" + Behavior.THROWING);
     }
 

@@ -153,7 +153,16 @@ final class Run implements AutoCloseable {
         if (this.plan.has(Event.PAUSE)) {
             properties.add("processhub.cluster.heartbeat-timeout=" + (this.plan.has(Setting.PRESET) ? "15s" : "5s"));
         }
-        if (this.plan.has(Feature.LIMITED_MESSAGES)) {
+        boolean reserves = this.plan.seed() % 2 == 1 && !this.plan.has(Event.PREVIOUS_RELEASE);
+        if (reserves && this.plan.has(Crowd.MANY_GROUPS)) {
+            properties.add("processhub.messages.receivers.grouped.reserved-for-high=1");
+        }
+        if (reserves && this.plan.has(Feature.LIMITED_MESSAGES) && !this.plan.has(Feature.GROUPED_MESSAGES)) {
+            // No message is HIGH, so the audit must find the additional place unused.
+            properties.addAll(List.of(LIMITED_TYPES, "processhub.messages.receivers.all.reserved-for-high=1",
+                    "processhub.messages.receivers.all.max-concurrent=" + (Feature.MESSAGE_LIMIT + 1)));
+        }
+        else if (this.plan.has(Feature.LIMITED_MESSAGES)) {
             properties.addAll(List.of(LIMITED_TYPES,
                     "processhub.messages.receivers.all.max-concurrent=" + Feature.MESSAGE_LIMIT));
         }
@@ -189,6 +198,10 @@ final class Run implements AutoCloseable {
                 loops.addAll(startClients(new Target(behavior + "-" + access, access, behavior)));
             }
         }
+        WaitAudit waits = new WaitAudit(this.plan, this.journal);
+        if (!this.plan.isDisruptive() && !this.plan.has(Event.PREVIOUS_RELEASE)) {
+            loops.add(inBackground(() -> observeWaits(waits)));
+        }
         List<Event> events = new ArrayList<>(this.plan.all(Event.class));
         Collections.shuffle(events, this.random);
         // The member of the previous release is the oldest.
@@ -207,6 +220,7 @@ final class Run implements AutoCloseable {
         await("all work has ended", bound(), this.audit::isSettled);
         Files.write(Path.of("target", "generated", String.valueOf(this.plan.seed()), "tables"), this.database.dump());
         this.audit.assertSafe();
+        waits.verify(bound());
         if (!this.plan.isDisruptive()) {
             this.audit.assertQuiet();
         }
@@ -216,6 +230,14 @@ final class Run implements AutoCloseable {
             long probes = this.started * (Duration.between(begin, Instant.now()).toSeconds() / 10 + 2);
             assertThat(this.database.closedConnections() - closedBefore).as("replaced connections")
                 .isLessThanOrEqualTo((int) probes);
+        }
+    }
+
+    private void observeWaits(WaitAudit waits) {
+        Random choice = new Random(this.plan.seed());
+        while (!this.ending) {
+            waits.add(this.members.execute(caller(choice), WaitAudit.request()));
+            Worker.waitIf(true, Duration.ofSeconds(1));
         }
     }
 

@@ -9,17 +9,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.processhub.HubMessage;
+import io.processhub.MessagePause;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.message.AttemptNote;
 import io.processhub.internal.message.GroupBacklogs;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessageEncoder;
+import io.processhub.internal.message.MessageWait;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
@@ -53,21 +58,38 @@ public record MessageOperations(OperatedHub hub) {
      * find it
      * @param args the sanitized arguments as JSON text, if they can be shown
      * @param compensation whether the message has an {@code onFailure} message
+     * @param errorSummary the error without the application's values, which is never masked
+     * @param cause what the message is waiting for; {@link MessageWait} describes the
+     * remaining components
      */
     public record Row(String id, @Nullable String slot, StoredMessage.Status state, String sender, String receiver,
             String method, StateView.Status argsStatus, @Nullable String args, boolean compensation, Instant sentAt,
-            Instant dueAt, int attempts, @Nullable String error, @Nullable String group, HubMessage.Priority priority) {
+            Instant dueAt, int attempts, @Nullable String error, @Nullable String group, HubMessage.Priority priority,
+            @Nullable String errorSummary, MessageWait.Cause cause, @Nullable Instant nextAttemptAt,
+            @Nullable String blockedBy, MessagePauseOperations.@Nullable Row pause, @Nullable String limit) {
 
-        static Row of(StoredMessage message, SanitizedValues values) {
+        static Row of(StoredMessage message, MessageWait waiting, SanitizedValues values) {
             StoredMessage.Invocation call = message.call();
-            SanitizedJson shown = SanitizedJson.of("args", call.args().getBytes(StandardCharsets.UTF_8), values);
+            SanitizedJson shown = argsOf(message, values);
+            MessagePause pause = waiting.pause();
             return new Row(message.id(), message.isNamed() ? message.originalSlot() : null, message.status(),
                     message.sender(), call.receiver(), call.method(), shown.status(), shown.text(),
                     message.compensation() != null, Instant.ofEpochMilli(message.sentAt()),
                     Instant.ofEpochMilli(message.readyAt()), message.attempts(), shown.error(message.error(), values),
-                    MessageEncoder.groupOf(message), MessageEncoder.priorityOf(message));
+                    MessageEncoder.groupOf(message), MessageEncoder.priorityOf(message), summaryOf(message), waiting.cause(),
+                    waiting.nextAttemptAt(), waiting.blockedBy(),
+                    (pause != null) ? MessagePauseOperations.rowOf(pause) : null, waiting.limit());
         }
 
+    }
+
+    private static SanitizedJson argsOf(StoredMessage message, SanitizedValues values) {
+        return SanitizedJson.of("args", message.call().args().getBytes(StandardCharsets.UTF_8), values);
+    }
+
+    private static @Nullable String summaryOf(StoredMessage message) {
+        AttemptNote note = AttemptNote.find(message);
+        return (note != null) ? note.text() : null;
     }
 
     public Page list(Query query, SanitizedValues values) {
@@ -76,10 +98,15 @@ public record MessageOperations(OperatedHub hub) {
             .filter((known) -> known.name().equalsIgnoreCase(given))
             .findFirst()
             .orElseThrow(() -> Query.invalid("state", given, "pending, dead or compensated", ""));
-        MessageStore.Page page = guarded(
-                () -> store().list(status, query.afterOrFirst().isEmpty() ? null : query.after(), query.pageSize(),
-                        selected(query.type(), null, query.group()).and(matching(query.search(), values))));
-        return new Page(page.messages().stream().map((message) -> Row.of(message, values)).toList(), page.next());
+        Predicate<StoredMessage> filter = selected(query.type(), null, query.group())
+            .and(matching(query.search(), values));
+        MessageStore.Page page = guarded(() -> (query.id() != null)
+                ? new MessageStore.Page(store().listTo(query.key(), status, query.pageSize()).stream().filter(filter).toList(), null)
+                : store().list(status, query.afterOrFirst().isEmpty() ? null : query.after(), query.pageSize(), filter));
+        List<MessageWait> waits = guarded(() -> this.hub.hub().messages().inspector().explain(page.messages()));
+        return new Page(IntStream.range(0, waits.size())
+            .mapToObj((i) -> Row.of(page.messages().get(i), waits.get(i), values))
+            .toList(), page.next());
     }
 
     /**
@@ -135,7 +162,10 @@ public record MessageOperations(OperatedHub hub) {
             String after = null;
             do {
                 MessageStore.Page page = store().list(StoredMessage.Status.PENDING, after, BATCH.get(), filter);
-                count += page.messages().isEmpty() ? 0 : store().discardAll(page.messages(), delivery.now());
+                List<StoredMessage> discarded = page.messages().isEmpty() ? List.of()
+                        : store().discardUnlocked(page.messages(), delivery.now());
+                discarded.forEach(delivery.incidents()::discarded);
+                count += discarded.size();
                 after = page.next();
             }
             while (after != null && count < MAX_PER_REQUEST);
@@ -164,9 +194,11 @@ public record MessageOperations(OperatedHub hub) {
         StoredMessage message = require(id, slot);
         if (message.status() == StoredMessage.Status.PENDING) {
             commit("discard", message, (delivery) -> store().discard(message, delivery.now()));
+            this.hub.hub().messages().incidents().discarded(message);
             return Map.of("discarded", message.id(), "hint", MAY_BE_RUNNING);
         }
         commit("discard", message, (delivery) -> delivery.commit(List.of(new MessageChange.Consume(message))));
+        this.hub.hub().messages().incidents().discarded(message);
         return Map.of("discarded", message.id());
     }
 
@@ -185,23 +217,26 @@ public record MessageOperations(OperatedHub hub) {
         }
         List<String> words = List.of(search.strip().toLowerCase(Locale.ROOT).split("\\s+"));
         return (message) -> {
-            Row row = Row.of(message, values);
-            String text = String.join(" ", row.receiver(), row.method(), Objects.toString(row.error(), ""))
+            String error = argsOf(message, values).error(message.error(), values);
+            String text = String.join(" ", message.call().receiver(), message.call().method(),
+                    Objects.toString(error, ""), Objects.toString(summaryOf(message), ""))
                 .toLowerCase(Locale.ROOT);
             return words.stream().allMatch(text::contains);
         };
     }
 
     public Object retryAll(@Nullable String search, SanitizedValues values) {
-        return changeAll("retry", search, values, MessageOperations::revival);
+        return changeAll("retry", search, values, MessageOperations::revival, (_) -> {
+        });
     }
 
     public Object discardAll(@Nullable String search, SanitizedValues values) {
-        return changeAll("discard", search, values, (dead) -> List.of(new MessageChange.Consume(dead)));
+        return changeAll("discard", search, values, (dead) -> List.of(new MessageChange.Consume(dead)),
+                this.hub.hub().messages().incidents()::discarded);
     }
 
     private Object changeAll(String action, @Nullable String search, SanitizedValues values,
-            Function<StoredMessage, List<MessageChange>> change) {
+            Function<StoredMessage, List<MessageChange>> change, Consumer<StoredMessage> onChanged) {
         if (search != null && search.isBlank()) {
             throw Query.invalid("search", "blank",
                     "some words, or no such parameter to " + action + " all dead letters", "");
@@ -217,7 +252,9 @@ public record MessageOperations(OperatedHub hub) {
             do {
                 MessageStore.Page page = store().list(StoredMessage.Status.DEAD, after, BATCH.get(), filter);
                 page.messages().forEach((dead) -> seen.add(dead.id()));
-                count += commitEach(page.messages().stream().map(change).toList());
+                List<StoredMessage> changed = commitEach(page.messages(), change);
+                changed.forEach(onChanged);
+                count += changed.size();
                 after = page.next();
             }
             while (after != null && seen.size() < MAX_PER_REQUEST);
@@ -228,12 +265,13 @@ public record MessageOperations(OperatedHub hub) {
 
     /**
      * Commit changes together, or singly if one of their messages no longer exists.
-     * Return how many took effect.
+     * Return the changed messages.
      */
-    private long commitEach(List<List<MessageChange>> changes) {
+    private List<StoredMessage> commitEach(List<StoredMessage> messages,
+            Function<StoredMessage, List<MessageChange>> change) {
         MessageDelivery delivery = this.hub.hub().messages();
-        return (changes.isEmpty() || delivery.commit(changes.stream().flatMap(List::stream).toList())) ? changes.size()
-                : changes.stream().filter(delivery::commit).count();
+        return (messages.isEmpty() || delivery.commit(messages.stream().map(change).flatMap(List::stream).toList()))
+                ? messages : messages.stream().filter((message) -> delivery.commit(change.apply(message))).toList();
     }
 
     private StoredMessage require(@Nullable String id, @Nullable String slot) {

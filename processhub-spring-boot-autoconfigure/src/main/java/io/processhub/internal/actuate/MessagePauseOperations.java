@@ -32,7 +32,7 @@ public record MessagePauseOperations(OperatedHub hub) {
             @Nullable Instant until) implements OperationResponseBody {
     }
 
-    private Row rowOf(MessagePause pause) {
+    static Row rowOf(MessagePause pause) {
         MessageSelector messages = pause.messages();
         return new Row(messages.type(), messages.limit(), messages.group(), pause.by(), pause.since(), pause.until());
     }
@@ -42,7 +42,7 @@ public record MessagePauseOperations(OperatedHub hub) {
         return new Page(pauses.stream()
             .sorted(Comparator.comparing((pause) -> pause.messages().group() != null))
             .limit(MAX_LISTED)
-            .map(this::rowOf)
+            .map(MessagePauseOperations::rowOf)
             .toList(), pauses.size());
     }
 

@@ -3,6 +3,7 @@ package io.processhub.internal.event;
 import java.util.Set;
 import java.util.stream.Collectors;
 
+import io.processhub.MessageIncidentEvent;
 import io.processhub.ProcessHubEvent;
 import io.processhub.StateLostEvent;
 import io.processhub.internal.logging.EscapingLogger;
@@ -40,9 +41,12 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
 
     private final EventQueue events = new EventQueue("listeners");
 
+    /** An outage can end so many messages that they would displace the other events. */
+    private final EventQueue incidents = new EventQueue("message-listeners");
+
     private volatile Set<Class<? extends ProcessHubEvent>> unwanted = Set.of();
 
-    private boolean failed;
+    private volatile boolean failed;
 
     /**
      * Create a relay.
@@ -95,6 +99,11 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
         this.events.add(() -> publish(event));
     }
 
+    @Override
+    public void messageIncident(MessageIncidentEvent event) {
+        this.incidents.add(() -> publish(event));
+    }
+
     private void publish(Object event) {
         try {
             this.context.publishEvent((this.hubId == null) ? event : new PayloadApplicationEvent<>(this.hubId, event));
@@ -120,6 +129,7 @@ public final class EventRelay implements HubListener, SmartInitializingSingleton
     @Override
     public void destroy() {
         this.events.close();
+        this.incidents.close();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.processhub.internal.event;
 
 import java.util.function.Consumer;
 
+import io.processhub.MessageIncidentEvent;
 import io.processhub.ProcessHubEvent;
 import io.processhub.StateLostEvent;
 
@@ -25,6 +26,10 @@ public interface HubListener extends Consumer<ProcessHubEvent> {
     default void stateLost(StateLostEvent event) {
     }
 
+    /** Receive the report of a message's unusual ending. */
+    default void messageIncident(MessageIncidentEvent event) {
+    }
+
     /** Return a listener that notifies this listener and then the given one. */
     default HubListener and(HubListener other) {
         HubListener first = this;
@@ -40,6 +45,12 @@ public interface HubListener extends Consumer<ProcessHubEvent> {
             public void stateLost(StateLostEvent event) {
                 first.stateLost(event);
                 other.stateLost(event);
+            }
+
+            @Override
+            public void messageIncident(MessageIncidentEvent event) {
+                first.messageIncident(event);
+                other.messageIncident(event);
             }
 
             @Override

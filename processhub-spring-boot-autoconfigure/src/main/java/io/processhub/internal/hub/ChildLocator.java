@@ -87,6 +87,11 @@ record ChildLocator(MemberId self, HubView hub, RegistryMap map, RequestGate gat
     }
 
     @Override
+    public Optional<ChildRecord> findRecord(ChildKey key) {
+        return this.hub.records().find(key);
+    }
+
+    @Override
     public String typeOf(ChildKey key) {
         return EntityKeys.isEntity(key) ? EntityKeys.type(key)
                 : Optional.ofNullable(this.hub.records().get(key)).map((row) -> row.spec().type()).orElse("");

@@ -20,6 +20,7 @@ import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.MemberWork;
 import io.processhub.internal.message.MessageDelivery;
+import io.processhub.internal.message.MessageIncidents;
 import io.processhub.internal.message.MessageSender;
 import io.processhub.internal.message.Receivers;
 import io.processhub.internal.message.limit.Members;
@@ -78,7 +79,8 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 setup.types().json());
         this.delivery = new MessageDelivery(setup.states(), setup.types().json(),
                 new Receivers(locator, this, this.calls), member.background(),
-                new Members(member.id(), this, setup.cluster(), setup.execution().connections()));
+                new Members(member.id(), this, setup.cluster(), setup.execution().connections()),
+                new MessageIncidents(setup.listener()::messageIncident));
         this.sender = new MessageSender(setup.hubId(), this.delivery, setup.states(), setup.types().json(),
                 setup.observer());
         this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(), locator::isClaimed);

@@ -7,8 +7,6 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-import io.processhub.ChildKey;
-import io.processhub.ChildRecord;
 import io.processhub.internal.entity.ChildTimers;
 import io.processhub.internal.entity.DueWork;
 import io.processhub.internal.entity.Entities;
@@ -69,7 +67,7 @@ final class WorkProgress {
                         && (this.timers.hasWaitingAlarm()
                                 || alarmPoll == null && this.entities.alarms().overdue().isPositive()),
                 this.timers.failedActivation().get());
-        this.messages.check((receiver) -> !ready || isExcused(receiver), messagePoll);
+        this.messages.check(ready, this.member.locator()::pollsFor, messagePoll);
     }
 
     private static void update(Stall stall, boolean waiting, @Nullable String cause) {
@@ -79,11 +77,6 @@ final class WorkProgress {
         else {
             stall.end();
         }
-    }
-
-    private boolean isExcused(ChildKey receiver) {
-        return !this.member.locator().pollsFor(receiver)
-                || this.member.view().records().find(receiver).filter(ChildRecord::isPaused).isPresent();
     }
 
     private static @Nullable String problemOf(List<DueWork> polls) {

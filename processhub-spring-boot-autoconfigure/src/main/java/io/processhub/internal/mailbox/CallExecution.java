@@ -50,6 +50,7 @@ final class CallExecution extends MailboxExecution {
         if (this.call.command() == null) {
             this.target = (this.call instanceof MessageAttempt) ? methods.findStored(method) : methods.find(method);
             if (this.target == null) {
+                summarize(new FailureSummary(methods.missing(method), false));
                 this.call.fail(Reason.NOT_SUPPORTED, methods.missing(method));
                 skip();
                 return;
@@ -162,6 +163,7 @@ final class CallExecution extends MailboxExecution {
         // The method may have converted the interrupt into a business exception.
         Throwable thrown = !hasTimedOut() ? failure
                 : new MessageTimeoutException(Objects.requireNonNull(timeout()), failure);
+        summarize(FailureSummary.of(thrown));
         CallResult failed = resultOf(outcome, thrown);
         if (this.call instanceof MessageAttempt attempt) {
             if (this.callee.mailbox().isClosed() && this.callee.owner().work().isMoving()) {
@@ -176,6 +178,12 @@ final class CallExecution extends MailboxExecution {
             }
         }
         return failed;
+    }
+
+    private void summarize(FailureSummary summary) {
+        if (this.call instanceof MessageAttempt attempt) {
+            attempt.summary().set(summary);
+        }
     }
 
     /** End the attempt if the method has postponed it, and return whether it has. */

@@ -3,6 +3,7 @@ package io.processhub.internal.mailbox;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 import io.processhub.ChildKey;
@@ -22,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * @param pending prepares that row directly before the method begins, and returns
  * {@code false} if the message must not be executed
  * @param timeout when the method is interrupted, or {@code null} for never
+ * @param summary what the hub can say about a failure, once there is one
  */
 public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,
         MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout,
-        CompletableFuture<Outcome> outcome) implements Invocation {
+        CompletableFuture<Outcome> outcome, AtomicReference<@Nullable FailureSummary> summary) implements Invocation {
 
     /**
      * The context entry of a compensation that describes why the original message failed.
@@ -69,10 +71,11 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
     }
 
     /** A verdict and its cause, and the exception for {@link Verdict#POSTPONED}. */
-    public record Outcome(Verdict verdict, String cause, @Nullable MessagePostponedException postponement) {
+    public record Outcome(Verdict verdict, String cause, @Nullable MessagePostponedException postponement,
+            @Nullable FailureSummary summary) {
 
         public Outcome(Verdict verdict, String cause) {
-            this(verdict, cause, null);
+            this(verdict, cause, null, null);
         }
 
     }
@@ -81,7 +84,7 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
             MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout) {
         context.put(DeclaredExceptions.CONTEXT_ENTRY, "");
         return new MessageAttempt(message, new IncomingArguments.Serialized(message.call().args(), json, true), context,
-                outbox, pending, timeout, new CompletableFuture<>());
+                outbox, pending, timeout, new CompletableFuture<>(), new AtomicReference<@Nullable FailureSummary>());
     }
 
     @Override
@@ -105,7 +108,7 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
     }
 
     void end(Verdict verdict, String cause) {
-        this.outcome.complete(new Outcome(verdict, cause));
+        this.outcome.complete(new Outcome(verdict, cause, null, this.summary.get()));
     }
 
     @Override

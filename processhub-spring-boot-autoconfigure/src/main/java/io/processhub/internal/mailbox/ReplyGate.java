@@ -155,6 +155,7 @@ public final class ReplyGate {
         if (obstacle == null && current.awaitEarlierCommits() && attempt.pending().getAsBoolean()) {
             return new Trigger.Delivery(attempt.message());
         }
+        attempt.summary().set((obstacle != null) ? new FailureSummary(obstacle, false) : null);
         attempt.end((obstacle != null) ? MessageAttempt.Verdict.UNSUPPORTED : MessageAttempt.Verdict.INTERRUPTED,
                 Objects.toString(obstacle, ""));
         return null;

@@ -12,12 +12,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import io.processhub.ChildKey;
+import io.processhub.MessageIncidentEvent;
 import io.processhub.MessagePostponedException;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.RepeatedFailures;
 import io.processhub.internal.mailbox.ChildMailbox;
+import io.processhub.internal.mailbox.FailureSummary;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.mailbox.MessageAttempt.Outcome;
 import io.processhub.internal.mailbox.MessageAttempt.Verdict;
@@ -59,6 +61,10 @@ final class MessageAttempts {
 
     private final MessageStalls stalls;
 
+    private final ReceiverActivity activity;
+
+    private final MessageIncidents incidents;
+
     private final MessageSettings settings;
 
     private final ValueJson json;
@@ -78,9 +84,11 @@ final class MessageAttempts {
     private final Set<ChildKey> executing = ConcurrentHashMap.newKeySet();
 
     MessageAttempts(MessageCommits commits, MessageSettings settings, ValueJson json, Inboxes inboxes,
-            MessageStalls stalls) {
+            MessageStalls stalls, ReceiverActivity activity, MessageIncidents incidents) {
         this.commits = commits;
         this.stalls = stalls;
+        this.activity = activity;
+        this.incidents = incidents;
         this.settings = settings;
         this.json = json;
         this.inboxes = inboxes;
@@ -113,8 +121,8 @@ final class MessageAttempts {
      */
     boolean awaitType(ChildKey receiver) {
         this.stalls.progressed(receiver);
-        Outcome outcome = new Outcome(Verdict.UNSUPPORTED,
-                "no member defines the type '" + this.inboxes.typeOf(receiver) + "'");
+        String cause = "no member defines the type '" + this.inboxes.typeOf(receiver) + "'";
+        Outcome outcome = new Outcome(Verdict.UNSUPPORTED, cause, null, new FailureSummary(cause, false));
         List<StoredMessage> page = this.inboxes.read(receiver, Inboxes.SMALL_PAGE);
         Set<String> senders = new HashSet<>();
         for (StoredMessage message : page) {
@@ -138,8 +146,14 @@ final class MessageAttempts {
 
     Attempted execute(ChildMailbox mailbox, StoredMessage message, long readAt, Turn turn) {
         QueuedMessage queued = new QueuedMessage(mailbox, message, turn, readAt);
-        return mailbox.offer(List.of(queued.attempt)) ? queued.await()
-                : new Attempted(message, new Outcome(Verdict.INTERRUPTED, ""));
+        this.activity.entered(message, ReceiverActivity.Stage.QUEUED);
+        try {
+            return mailbox.offer(List.of(queued.attempt)) ? queued.await()
+                    : new Attempted(message, new Outcome(Verdict.INTERRUPTED, ""));
+        }
+        finally {
+            this.activity.left(message.receiver());
+        }
     }
 
     /**
@@ -179,30 +193,56 @@ final class MessageAttempts {
                         now() + delay.toMillis());
             return retry(message, delay, message.attempts(), outcome);
         }
+        FailureSummary summary = outcome.summary();
+        if (summary != null && summary.timedOut()) {
+            this.incidents.attemptEnded(MessageIncidentEvent.Kind.TIMED_OUT, message, summary.text());
+        }
         ReceiverSettings.Retries retries = this.settings.retriesOf(this.inboxes.typeOf(message.receiver()));
         if ((outcome.verdict() == Verdict.FAILED || outcome.verdict() == Verdict.NO_RECEIVER)
                 && attempts < retries.maxAttempts()) {
             count(Event.RETRIED).increment();
             return retry(message, retries.delay(attempts), attempts, outcome);
         }
-        boolean abandoned = outcome.verdict() == Verdict.ABANDONED;
-        if (abandoned
-                || isWanted(message) && this.commits.commit(DeliveryRules.bury(message, outcome.cause(), now()))) {
-            boolean compensated = !abandoned && message.compensation() != null;
-            count(compensated ? Event.COMPENSATED : Event.DEAD).increment();
-            if (!compensated) {
-                warn("A message to child {} has become a dead letter. Retry or discard it in the dashboard or at the processhub endpoint: {}",
-                        "received messages that have become dead letters", message.receiver(), outcome.cause());
+        giveUp(message, outcome);
+        return true;
+    }
+
+    private void giveUp(StoredMessage message, Outcome outcome) {
+        AttemptNote note = AttemptNote.of(outcome);
+        if (outcome.verdict() == Verdict.ABANDONED) {
+            reportGivingUp(message, outcome.cause(), false);
+            // The receiver's own transaction has stored the dead letter.
+            StoredMessage dead = this.inboxes.store().find(message.id());
+            if (dead != null && dead.error() != null) {
+                this.inboxes.store().updateContext(note.addTo(dead, dead.error()));
             }
         }
-        return true;
+        else if (isWanted(message) && this.commits
+            .commit(DeliveryRules.bury(note.addTo(message, outcome.cause()), outcome.cause(), now()))) {
+            reportGivingUp(message, outcome.cause(), message.compensation() != null);
+        }
+    }
+
+    private void reportGivingUp(StoredMessage message, String cause, boolean compensated) {
+        count(compensated ? Event.COMPENSATED : Event.DEAD).increment();
+        if (compensated) {
+            warn("The hub has given up a message to child {}, and has sent its onFailure message: {}",
+                    "received messages that have been compensated", message.receiver(), cause);
+        }
+        else {
+            warn("A message to child {} has become a dead letter. Retry or discard it in the dashboard or at the processhub endpoint: {}",
+                    "received messages that have become dead letters", message.receiver(), cause);
+        }
+        log.debug("Gave up message {} to child {}: {}", message.id(), message.receiver(), cause);
+        this.incidents.attemptEnded(
+                compensated ? MessageIncidentEvent.Kind.COMPENSATED : MessageIncidentEvent.Kind.DEAD_LETTER, message, cause);
     }
 
     private boolean retry(StoredMessage message, Duration delay, int attempts, Outcome outcome) {
         // After a timeout, the message would be repeated at once, and not be counted.
         return this.retryWrites.run(() -> {
             long time = now() + delay.toMillis();
-            this.inboxes.store().retryAt(message, time, attempts, outcome.cause());
+            this.inboxes.store().retryAt(AttemptNote.of(outcome).addTo(message, outcome.cause()), time, attempts, outcome.cause());
             this.commits.rescheduled(message, time);
             return false;
         });
@@ -254,6 +294,7 @@ final class MessageAttempts {
 
         /** Called on the receiver's thread, after the commits of earlier calls. */
         private boolean begin() {
+            MessageAttempts.this.activity.entered(this.message, ReceiverActivity.Stage.PREPARING);
             try {
                 if (!this.turn.arrived() || MessageAttempts.this.inboxes.isPaused(this.message)) {
                     return false;
@@ -262,7 +303,7 @@ final class MessageAttempts {
                         : !this.message.isNamed() && now() - this.readAt < MAX_UNCHECKED.toMillis()
                                 || isWanted(this.message);
                 if (this.begun) {
-                    MessageAttempts.this.stalls.runs(this.message.receiver(), this.attempt.outcome());
+                    MessageAttempts.this.activity.entered(this.message, ReceiverActivity.Stage.RUNNING);
                     this.turn.started();
                 }
                 else {

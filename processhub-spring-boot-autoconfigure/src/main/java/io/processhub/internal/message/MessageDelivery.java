@@ -69,6 +69,12 @@ public final class MessageDelivery {
 
     private final MessageStalls stalls;
 
+    private final ReceiverActivity activity;
+
+    private final MessageInspector inspector;
+
+    private final MessageIncidents incidents;
+
     private final Members.View view;
 
     private final BacklogLimit backlogLimit;
@@ -85,8 +91,8 @@ public final class MessageDelivery {
     }
 
     public MessageDelivery(StateSettings settings, ValueJson json, Receivers receivers, BackgroundWork background,
-            Members members) {
-
+            Members members, MessageIncidents incidents) {
+        this.incidents = incidents;
         this.settings = settings;
 
         this.receivers = receivers;
@@ -99,8 +105,11 @@ public final class MessageDelivery {
                 new MessagePauses(store, clock, this.limits::current));
         this.commits = new MessageCommits(settings, this.inboxes, this.limits, this.queue);
         Permits permits = new Permits(members, members.cluster().texts());
-        this.stalls = new MessageStalls(receivers, this.inboxes, this.limits, permits);
-        this.attempts = new MessageAttempts(this.commits, settings.messages(), json, this.inboxes, this.stalls);
+        this.activity = new ReceiverActivity(receivers, members, this.limits);
+        this.inspector = new MessageInspector(receivers, this.inboxes, this.limits, permits, this.activity);
+        this.stalls = new MessageStalls(this.inboxes, this.inspector, this.activity);
+        this.attempts = new MessageAttempts(this.commits, settings.messages(), json, this.inboxes, this.stalls,
+                this.activity, incidents);
         this.limitedTurns = new LimitedTurns(this.limits,
                 new LimitedAttempts(receivers, this.inboxes, this.attempts, this.limits, this.queue), members,
                 this.inboxes, permits);
@@ -126,6 +135,14 @@ public final class MessageDelivery {
         return this.stalls;
     }
 
+    public MessageInspector inspector() {
+        return this.inspector;
+    }
+
+    public MessageIncidents incidents() {
+        return this.incidents;
+    }
+
     public GroupBacklogs groups() {
         return this.groups;
     }
@@ -148,12 +165,13 @@ public final class MessageDelivery {
     }
 
     public List<Job> jobs() {
-        return List.of(this.limitedTurns.job(), this.commits.job());
+        return List.of(this.limitedTurns.job(), this.commits.job(), this.activity.job());
     }
 
     /** Handle a message from another member, or from this one, without blocking. */
     public void receive(LimitMessage message) {
         switch (message) {
+            case LimitMessage.Activity reported -> this.activity.receive(reported);
             case LimitMessage.Hints hints -> this.limits.receive(hints);
             case LimitMessage.TurnOffer offer -> this.limitedTurns.receive(offer);
             case LimitMessage.TurnReport report -> this.limits.receive(report);

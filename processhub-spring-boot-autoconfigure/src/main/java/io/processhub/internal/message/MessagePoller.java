@@ -2,6 +2,7 @@ package io.processhub.internal.message;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -87,7 +88,8 @@ public final class MessagePoller implements DueWork.Source {
     public MessageStore.Backlog backlog() {
         MessageStore.Backlog known = this.backlog;
         return new MessageStore.Backlog(known.due(),
-                (known.due() > 0) ? known.age().plus(this.unpolled) : Duration.ZERO, known.dead());
+                (known.due() > 0) ? known.age().plus(this.unpolled) : Duration.ZERO, known.dead(),
+                Collections.max(List.of(this.delivery.stalls().overdue(), (known.due() > 0) ? this.unpolled : Duration.ZERO)));
     }
 
     @Override

@@ -95,6 +95,16 @@ public final class PauseSet {
         return Math.max(latest("", type, limit), group.isEmpty() ? 0 : latest(group, type, limit));
     }
 
+    /** Return the pause of those messages that ends last, which may have ended. */
+    @Nullable MessagePause lastOf(String type, @Nullable String limit, String group) {
+        return Stream.of("", group)
+            .flatMap((key) -> this.byGroup.getOrDefault(key, List.of()).stream())
+            .filter((pause) -> pause.content().covers(type, limit))
+            .max(Comparator.comparingLong(Stored::until))
+            .map(Stored::toPause)
+            .orElse(null);
+    }
+
     private long latest(String group, String type, @Nullable String limit) {
         long end = 0;
         for (Stored pause : this.byGroup.getOrDefault(group, List.of())) {

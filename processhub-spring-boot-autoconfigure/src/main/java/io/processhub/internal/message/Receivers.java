@@ -1,10 +1,12 @@
 package io.processhub.internal.message;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
 import io.processhub.ProcessHubException;
 import io.processhub.internal.mailbox.ChildMailbox;
 import io.processhub.internal.mailbox.HubCommand;
@@ -27,6 +29,11 @@ public record Receivers(Locator locator, Host host, ChildClient.Caller calls) {
 
         /** Return whether no member has the type of an entity or of an existing child. */
         boolean hasUndefinedType(ChildKey key);
+
+        /** Return a child's own record in this member's view of the registry. */
+        default Optional<ChildRecord> findRecord(ChildKey key) {
+            return Optional.empty();
+        }
 
     }
 

@@ -213,7 +213,9 @@ public final class HubMeters implements MeterBinder {
                 "Due messages of the whole hub that await delivery");
         meters.gauge("processhub.messages.dead", (hub) -> hub.vitals().messages().dead(),
                 "Dead letters of the whole hub that await an operator");
-        meters.time("processhub.messages.overdue", (hub) -> hub.isAlive() ? hub.vitals().messages().age() : null,
+        meters.time("processhub.messages.overdue", (hub) -> hub.isAlive() ? hub.vitals().messages().overdue() : null,
+                "Time for which a message of the whole hub could have started and has not");
+        meters.time("processhub.messages.oldest", (hub) -> hub.isAlive() ? hub.vitals().messages().age() : null,
                 "Time for which the oldest due message of the whole hub has waited");
     }
 

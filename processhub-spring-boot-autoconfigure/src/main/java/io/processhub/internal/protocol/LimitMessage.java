@@ -13,8 +13,17 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface LimitMessage extends Message {
 
-    /** The limits that a member has configured. */
-    record Limits(List<Limit> limits) {
+    /**
+     * The limits that a member has configured.
+     *
+     * @param reportsActivity whether it sends and understands {@link Activity}
+     */
+    record Limits(List<Limit> limits, boolean reportsActivity) {
+
+        public Limits(List<Limit> limits) {
+            this(limits, true);
+        }
+
     }
 
     /** A limit of the messages to some child types. */
@@ -44,6 +53,25 @@ public sealed interface LimitMessage extends Message {
      * ends.
      */
     record TurnReport(MemberId member, long turn, TurnState state) implements LimitMessage {
+    }
+
+    /**
+     * Reports to all members which messages one is working on, with or without a limit.
+     * It is sent every second while there are any.
+     *
+     * @param complete whether all busy receivers are listed
+     * @param advancing the limited types of which an attempt has recently ended
+     */
+    record Activity(MemberId member, List<BusyReceiver> receivers, boolean complete,
+            List<String> advancing) implements LimitMessage {
+    }
+
+    /**
+     * A receiver that has a message in its mailbox.
+     *
+     * @param running the ID of that message, or {@code null} if other work is running
+     */
+    record BusyReceiver(ChildKey key, @Nullable String running) {
     }
 
     /** The progress of a turn. */

@@ -47,7 +47,12 @@ public interface MessageStore {
      * Discard the pending messages that no transaction has locked, and return their
      * number.
      */
-    int discardAll(List<StoredMessage> messages, long now);
+    default int discardAll(List<StoredMessage> messages, long now) {
+        return discardUnlocked(messages, now).size();
+    }
+
+    /** Like {@link #discardAll}, but return the discarded messages. */
+    List<StoredMessage> discardUnlocked(List<StoredMessage> messages, long now);
 
     /**
      * Return a receiver's next due messages in the order of sending: up to the limit
@@ -93,7 +98,7 @@ public interface MessageStore {
     /**
      * Record a failed or postponed attempt, unless the message no longer
      * {@linkplain #exists exists}. A running copy returns to its original slot if that is
-     * not locked.
+     * not locked. The context is stored too.
      */
     void retryAt(StoredMessage message, long time, int attempts, String error);
 
@@ -122,6 +127,23 @@ public interface MessageStore {
      * empty page may have a successor.
      */
     Page list(StoredMessage.Status status, @Nullable String after, int limit, Predicate<StoredMessage> filter);
+
+    /**
+     * Return some messages to one receiver: the first pending ones, or the latest that
+     * have failed. No index has the receivers of the latter, so only the hub's latest
+     * {@link Backlog#MAX_COUNT} are searched.
+     */
+    List<StoredMessage> listTo(ChildKey receiver, StoredMessage.Status status, int limit);
+
+    /**
+     * Return the messages that can hold back others, in the order of sending and without
+     * their contents. Each receiver has up to the limit of its first messages without a
+     * delay, of its first due ones with a delay, and of those that await a retry.
+     */
+    List<StoredMessage> frontsOf(List<ChildKey> receivers, long now, int limit);
+
+    /** Store the context of a dead letter, if it still is one. */
+    void updateContext(StoredMessage deadLetter);
 
     Backlog backlog(long now);
 
@@ -182,12 +204,14 @@ public interface MessageStore {
      * The messages that need attention. The counts stop at {@link #MAX_COUNT}.
      *
      * @param age how long the oldest due message has waited
+     * @param overdue how long a message could have started and has not, which the store
+     * itself does not know
      */
-    record Backlog(int due, Duration age, int dead) {
+    record Backlog(int due, Duration age, int dead, Duration overdue) {
 
         public static final int MAX_COUNT = 10_000;
 
-        public static final Backlog NONE = new Backlog(0, Duration.ZERO, 0);
+        public static final Backlog NONE = new Backlog(0, Duration.ZERO, 0, Duration.ZERO);
 
     }
 

@@ -11,15 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param sender the sending child, or a unique text for a thread outside a child; the
  * messages of one sender keep their order
  * @param compensation the {@link Invocation} to send if this message fails, as JSON
- * @param context the entries that are propagated from the sender, and the group and the
- * priority, as JSON
+ * @param context the entries that are propagated from the sender, and the hub's own
+ * entries such as the group and the priority, as JSON
  * @param dueAt when the message is due, or 0 if it has no delay, so that its order
  * depends on no clock
  * @param attempts the number of failed attempts
  * @param lane the lane of a pending message
+ * @param retryAt the time of the next attempt as it was read, or 0 if none was set
  */
 public record StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,
-        String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error, Lane lane) {
+        String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error, Lane lane,
+        long retryAt) {
 
     /** The suffix of a running copy's slot. */
     public static final String RUNNING = "+run";
@@ -27,7 +29,7 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
     /** Create a message that has no lane yet. */
     public StoredMessage(String slot, String id, String sender, Invocation call, @Nullable String compensation,
             String context, long sentAt, long dueAt, Status status, int attempts, @Nullable String error) {
-        this(slot, id, sender, call, compensation, context, sentAt, dueAt, status, attempts, error, Lane.NONE);
+        this(slot, id, sender, call, compensation, context, sentAt, dueAt, status, attempts, error, Lane.NONE, 0);
     }
 
     /** A method of a child, and its arguments as a JSON array. */
@@ -78,12 +80,17 @@ public record StoredMessage(String slot, String id, String sender, Invocation ca
     public StoredMessage runningCopy() {
         return !needsRunningCopy() ? this
                 : new StoredMessage(this.slot + RUNNING, this.id, this.sender, this.call, this.compensation,
-                        this.context, this.sentAt, this.dueAt, this.status, this.attempts, this.error, this.lane);
+                        this.context, this.sentAt, this.dueAt, this.status, this.attempts, this.error, this.lane, 0);
     }
 
     public StoredMessage in(Lane assigned) {
         return new StoredMessage(this.slot, this.id, this.sender, this.call, this.compensation, this.context,
-                this.sentAt, this.dueAt, this.status, this.attempts, this.error, assigned);
+                this.sentAt, this.dueAt, this.status, this.attempts, this.error, assigned, this.retryAt);
+    }
+
+    public StoredMessage withContext(String entries) {
+        return new StoredMessage(this.slot, this.id, this.sender, this.call, this.compensation, entries, this.sentAt,
+                this.dueAt, this.status, this.attempts, this.error, this.lane, this.retryAt);
     }
 
     /** Return the slot to which this message was sent. */

@@ -78,8 +78,12 @@ class NoProgressClusterTest {
             assertThat(List.of(health(hub), log.getOut())).allSatisfy((text) -> assertThat(text)
                 .contains("type 'locked' have made no progress", "a transaction is replacing or canceling")
                 .doesNotContain("type 'paused' have made", "type 'limited' have made"));
+            assertThat(health(hub)).contains("late=true");
         }
         advanceUntil(hub, (health) -> !health.contains("noProgress"));
+        // The paused, running and limited messages have waited just as long.
+        LocalHub local = this.cluster.context(hub).getBean(LocalHub.class);
+        advanceUntil(hub, (_) -> local.vitals().messages().overdue().isZero() && local.vitals().messages().due() >= 3);
     }
 
     @Test

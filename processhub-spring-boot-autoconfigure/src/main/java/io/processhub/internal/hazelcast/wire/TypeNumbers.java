@@ -44,7 +44,7 @@ final class TypeNumbers {
             List.of(EntityMessage.EntityStatus.class, EntityMessage.ListEntities.class,
                     EntityMessage.ManageEntities.class, EntityMessage.EntityRecords.class,
                     EntityMessage.EntityChanges.class),
-            70, List.of(LimitMessage.Hints.class, LimitMessage.TurnOffer.class, LimitMessage.TurnReport.class), 100,
+            70, List.of(LimitMessage.Hints.class, LimitMessage.TurnOffer.class, LimitMessage.TurnReport.class, LimitMessage.Activity.class), 100,
             List.of(ChildError.AlreadyExists.class, ChildError.Duplicate.class, ChildError.NotFound.class,
                     ChildError.UnknownType.class, ChildError.InvalidArgs.class, ChildError.TimedOut.class,
                     ChildError.Refused.class, ChildError.NoQuorum.class, ChildError.NotStored.class),

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BinaryOperator;
@@ -53,6 +54,8 @@ public final class MessageLimits {
      * The limits of each member that has been seen, from the least recent to the most.
      */
     private final SequencedMap<MemberId, List<Limit>> announced = new LinkedHashMap<>();
+
+    private final Set<MemberId> reporting = ConcurrentHashMap.newKeySet();
 
     private final Map<String, LimitDispatcher> dispatchers = new ConcurrentHashMap<>();
 
@@ -103,13 +106,21 @@ public final class MessageLimits {
 
     /** Record a member's limits, which are {@code null} if it is unsupported. */
     public synchronized void introduced(MemberId member, LimitMessage.@Nullable Limits limits) {
+        if (limits != null && limits.reportsActivity()) {
+            this.reporting.add(member);
+        }
         if (limits != null && !limits.limits().equals(this.announced.putLast(member, limits.limits()))) {
             this.view = new View(null, this.view.limits());
             this.announced.putLast(this.members.self(), this.own);
             if (this.announced.size() > MAX_ANNOUNCED) {
-                this.announced.pollFirstEntry();
+                this.reporting.remove(this.announced.pollFirstEntry().getKey());
             }
         }
+    }
+
+    /** Return whether another member exchanges {@link LimitMessage.Activity}. */
+    public boolean reportsActivity(MemberId member) {
+        return this.reporting.contains(member);
     }
 
     public ClusterLimits current() {

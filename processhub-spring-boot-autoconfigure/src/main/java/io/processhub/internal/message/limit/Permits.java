@@ -13,10 +13,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
+import io.processhub.HubMessage.Priority;
 import io.processhub.internal.logging.EscapingLogger;
 import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.Allowance;
+import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.size.Size;
@@ -96,12 +98,22 @@ public final class Permits {
         return group.isEmpty() ? "limit/" + limit : "group/" + group + "/" + limit;
     }
 
-    /** Return whether any member has a running or recent message under a limit. */
-    public boolean isInUse(String limit, String group) {
-        return LimitShare.decode(this.texts.get(keyOf(limit, group)))
-            .values()
-            .stream()
-            .anyMatch((usage) -> usage.running() > 0 || usage.recent() > 0);
+    /**
+     * Return whether the places that a message needs are taken, or a rate is pacing its
+     * predecessors. This method blocks.
+     */
+    public boolean isOccupied(Limit limit, String groupKey, Priority priority) {
+        for (Quota quota : Quota.of(limit, groupKey, priority).reversed()) {
+            if (quota.allowance().isLimited()) {
+                var usages = LimitShare.decode(this.texts.get(keyOf(limit.name(), quota.scope()))).values();
+                int places = quota.allowance().maxConcurrent();
+                if ((places > 0 && usages.stream().mapToInt(LimitShare.Usage::running).sum() >= places)
+                        || usages.stream().anyMatch((usage) -> usage.recent() > 0)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     synchronized void close() {

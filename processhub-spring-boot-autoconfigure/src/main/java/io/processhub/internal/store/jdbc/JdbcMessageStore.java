@@ -79,6 +79,8 @@ final class JdbcMessageStore implements MessageStore {
 
     private static final Size MIN_SCAN = Size.of("JdbcMessageStore.MIN_SCAN", 100);
 
+    private static final int FRONTS_PER_QUERY = 50;
+
     private final SqlExecutor executor;
 
     private final String table;
@@ -139,7 +141,7 @@ final class JdbcMessageStore implements MessageStore {
         this.table = table;
         this.hubId = hubId;
         this.select = "select seq, " + String.join(", ", COLUMNS.subList(0, COLUMNS.indexOf("hub_id")))
-                + ", ready_at, poll_queue from " + table;
+                + ", ready_at, retry_at, poll_queue from " + table;
         this.startedQueue = TextDigest.hex(hubId, STARTED);
         this.discardedQueue = TextDigest.hex(hubId, "DISCARDED");
         this.pauses = new JdbcPauseStore(executor, table, hubId, TextDigest.hex(hubId, "PAUSE"));
@@ -353,7 +355,7 @@ final class JdbcMessageStore implements MessageStore {
                 new StoredMessage.Invocation(row.getString("receiver"), row.getString("method"), row.getString("args")),
                 row.getString("compensation"), row.getString("context"), row.getLong("sent_at"), row.getLong("due_at"),
                 Status.valueOf(row.getString("status")), row.getInt("attempts"), row.getString("last_error"),
-                Lane.parse(row.getString("poll_queue")));
+                Lane.parse(row.getString("poll_queue")), row.getLong("retry_at"));
     }
 
     /**
@@ -514,14 +516,14 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
-    public int discardAll(List<StoredMessage> messages, long now) {
+    public List<StoredMessage> discardUnlocked(List<StoredMessage> messages, long now) {
         return this.executor.inTransaction((session) -> {
             Set<RowState> locked = lock(session, messages.stream().map(RowState::pending).toList(), andInInbox())
                 .keySet();
             for (List<RowState> part : session.split(locked, (_) -> 0)) {
                 session.update(discard(session, now).in("slot", part.stream().map(RowState::slot).toList()));
             }
-            return locked.size();
+            return messages.stream().filter((message) -> locked.contains(RowState.pending(message))).toList();
         });
     }
 
@@ -681,8 +683,9 @@ final class JdbcMessageStore implements MessageStore {
     public void retryAt(StoredMessage message, long time, int attempts, String error) {
         Sql update = new Sql(
                 "update " + this.table
-                        + " set retry_inbox = ?, retry_at = ?, poll_at = ?, attempts = ?, last_error = ?",
-                inbox(message.receiver()), time, Lane.position(time, message.id()), attempts, text(error));
+                        + " set retry_inbox = ?, retry_at = ?, poll_at = ?, attempts = ?, last_error = ?, context = ?",
+                inbox(message.receiver()), time, Lane.position(time, message.id()), attempts, text(error),
+                Sql.escapable(message.context()));
         Sql record = new Sql("").add(update)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
             .add(andInInbox());
@@ -777,6 +780,66 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
+    public List<StoredMessage> listTo(ChildKey receiver, Status status, int limit) {
+        return this.executor.execute((session) -> (status != Status.PENDING) ? failedTo(session, receiver, status, limit)
+                : query(session,
+                        new Sql(this.select + " where inbox = ? order by inbox, due_at, seq"
+                                + session.dialect().limit(limit), inbox(receiver)),
+                        JdbcMessageStore::read));
+    }
+
+    private List<StoredMessage> failedTo(SqlSession session, ChildKey receiver, Status status, int limit)
+            throws SQLException {
+        List<String> slots = query(session,
+                new Sql("select slot from (select slot, receiver, ready_at from " + this.table
+                        + " where queue = ? order by queue desc, ready_at desc"
+                        + session.dialect().limit(Backlog.MAX_COUNT) + ") latest where receiver = ? order by ready_at desc"
+                        + session.dialect().limit(limit), queue(status), receiver.value()),
+                (row) -> row.getString(1));
+        List<StoredMessage> found = new ArrayList<>();
+        for (List<String> part : session.split(slots, (_) -> 0)) {
+            found.addAll(query(session, new Sql(this.select + " where status = ? and ", status.name()).in("slot", part),
+                    JdbcMessageStore::read));
+        }
+        // The column's collation may ignore the case.
+        found.removeIf((message) -> !message.receiver().equals(receiver));
+        found.sort(Comparator.comparingLong(StoredMessage::readyAt));
+        return found;
+    }
+
+    @Override
+    public List<StoredMessage> frontsOf(List<ChildKey> receivers, long now, int limit) {
+        String from = "(select seq, slot, id, sender, receiver, sent_at, due_at, retry_at from " + this.table;
+        return this.executor.execute((session) -> {
+            String end = session.dialect().limit(limit) + ")";
+            String first = from + " where inbox = ? and due_at between ? and ? order by inbox, due_at, seq" + end;
+            String all = String.join(" union all ", first, first, from + " where retry_inbox = ? and retry_at > ?" + end);
+            Map<Long, StoredMessage> bySequence = new TreeMap<>();
+            for (int i = 0; i < receivers.size(); i += FRONTS_PER_QUERY) {
+                List<String> inboxes = receivers.stream().skip(i).limit(FRONTS_PER_QUERY).map(this::inbox).toList();
+                Sql sql = new Sql("").each(inboxes, all, " union all ",
+                        (name) -> List.of(name, 0L, 0L, name, 1L, now, name, now));
+                query(session, sql, (row) -> Map.entry(row.getLong("seq"), readWithoutContents(row)))
+                    .forEach((row) -> bySequence.put(row.getKey(), row.getValue()));
+            }
+            return List.copyOf(bySequence.values());
+        });
+    }
+
+    private static StoredMessage readWithoutContents(ResultSet row) throws SQLException {
+        return new StoredMessage(row.getString("slot"), row.getString("id"), row.getString("sender"),
+                new StoredMessage.Invocation(row.getString("receiver"), "", ""), null, "", row.getLong("sent_at"),
+                row.getLong("due_at"), Status.PENDING, 0, null, Lane.NONE, row.getLong("retry_at"));
+    }
+
+    @Override
+    public void updateContext(StoredMessage deadLetter) {
+        this.executor.execute((session) -> session
+            .update(new Sql("update " + this.table + " set context = ? where slot = ? and status = 'DEAD'",
+                    Sql.escapable(deadLetter.context()), deadLetter.slot())));
+    }
+
+    @Override
     public Backlog backlog(long now) {
         return this.executor.execute((session) -> {
             String oldest = "(select ready_at from " + this.table
@@ -787,7 +850,8 @@ final class JdbcMessageStore implements MessageStore {
                             + " due", queue(Status.DEAD), Long.MIN_VALUE, Long.MAX_VALUE, queue(Status.PENDING),
                             queries(session).startOf(session, queue(Status.PENDING), now), now),
                     (row) -> new Backlog(row.getInt(1),
-                            Duration.ofMillis((row.getInt(1) > 0) ? now - row.getLong(2) : 0), row.getInt(3)));
+                            Duration.ofMillis((row.getInt(1) > 0) ? now - row.getLong(2) : 0), row.getInt(3),
+                            Duration.ZERO));
         }).getFirst();
     }
 

@@ -1,0 +1,62 @@
+package io.processhub.internal.message;
+
+import io.processhub.internal.mailbox.FailureSummary;
+import io.processhub.internal.mailbox.MessageAttempt.Outcome;
+import io.processhub.internal.message.MessageWait.Cause;
+import io.processhub.internal.store.StoredMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the hub itself knows about a message's last attempt. The error text cannot tell
+ * that, because the application writes a part of it.
+ * <p>
+ * The note is an entry of the stored context. It has a hash of the error text, so that it
+ * expires when an earlier version records another attempt.
+ *
+ * @param cause what the message waits for until its next attempt
+ * @param text contains none of the application's values
+ */
+public record AttemptNote(Cause cause, String text) {
+
+    private static final String ENTRY = "message-attempt";
+
+    static AttemptNote of(Outcome outcome) {
+        AttemptNote general = switch (outcome.verdict()) {
+            case POSTPONED -> new AttemptNote(Cause.POSTPONEMENT, "The receiver has postponed the message");
+            case UNSUPPORTED -> new AttemptNote(Cause.RELEASE, "This version of the receiver cannot execute the message");
+            case NO_RECEIVER -> new AttemptNote(Cause.RECEIVER, "The receiver does not exist or cannot be activated");
+            case ABANDONED -> new AttemptNote(Cause.ENDED, "The method has committed a part of its work");
+            case DONE, INTERRUPTED, FAILED, REFUSED -> new AttemptNote(Cause.RETRY, "The attempt failed");
+        };
+        FailureSummary summary = outcome.summary();
+        return (summary == null) ? general : new AttemptNote(general.cause(),
+                (general.cause() == Cause.RETRY) ? summary.text() : general.text() + ": " + summary.text());
+    }
+
+    /** Return the note about a message's current error, if it has one. */
+    public static @Nullable AttemptNote find(StoredMessage message) {
+        String error = message.error();
+        String entry = MessageEncoder.option(message, ENTRY);
+        if (error == null || entry == null) {
+            return null;
+        }
+        for (Cause cause : Cause.values()) {
+            String prefix = prefixOf(cause, error);
+            if (entry.startsWith(prefix)) {
+                return new AttemptNote(cause, entry.substring(prefix.length()));
+            }
+        }
+        return null;
+    }
+
+    /** Return a message with this note, which is stored together with an error text. */
+    StoredMessage addTo(StoredMessage message, String error) {
+        return MessageEncoder.withOption(message, ENTRY, prefixOf(this.cause, error) + this.text);
+    }
+
+    /** The store replaces the NUL character. */
+    private static String prefixOf(Cause cause, String error) {
+        return cause + " " + error.replace('\0', ' ').hashCode() + " ";
+    }
+
+}

@@ -1,0 +1,205 @@
+package io.processhub.internal.message;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
+
+import io.processhub.HubEntity;
+import io.processhub.HubMessage;
+import io.processhub.HubMessage.Priority;
+import io.processhub.MessageIncidentEvent;
+import io.processhub.MessagePostponedException;
+import io.processhub.MessageSelector;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import io.processhub.support.WebMember;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+import tools.jackson.databind.JsonNode;
+
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** An operator who may see no values finds out on any member why a message has not run. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class MessageCausesClusterTest {
+
+    private static final String HUB = "/processhub/default";
+
+    private static final List<MessageIncidentEvent> events = new CopyOnWriteArrayList<>();
+
+    private static final CountDownLatch released = new CountDownLatch(1);
+
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url());
+
+    private final List<WebMember> members = List.of(start(), start());
+
+    private final ProcessHubTemplate hub = this.members.getFirst().hub();
+
+    private WebMember start() {
+        String chat = "processhub.messages.receivers.chat.";
+        String hasty = "processhub.messages.receivers.hasty.";
+        return WebMember.startWith(Beans.class, this.cluster, "management.endpoint.processhub.access=unrestricted",
+                chat + "max-concurrent-per-group=2", chat + "reserved-for-high-per-group=1", chat + "initial-backoff=1h",
+                hasty + "timeout=1s", hasty + "max-attempts=1");
+    }
+
+    @AfterAll
+    void close() {
+        released.countDown();
+        this.cluster.close();
+    }
+
+    private static HubMessage message(String receiver, String action) {
+        return HubMessage.toEntity(ChatApi.class, receiver, (chat) -> chat.answer(action));
+    }
+
+    private static JsonNode find(WebMember member, String query, String id) {
+        return member.get(HUB + "/messages?" + query)
+            .list("messages")
+            .filter((row) -> row.path("id").asString().equals(id))
+            .findFirst()
+            .orElseThrow(() -> new AssertionError(id + " is not listed"));
+    }
+
+    private JsonNode awaitCause(String id, String cause) {
+        AtomicReference<JsonNode> row = new AtomicReference<>();
+        this.members.forEach((member) -> await().untilAsserted(() -> {
+            row.set(find(member, "state=pending", id));
+            assertThat(row.get().path("cause").asString()).isEqualTo(cause);
+        }));
+        return row.get();
+    }
+
+    private static void awaitEvents(String id, MessageIncidentEvent.Kind... kinds) {
+        await().untilAsserted(() -> assertThat(events).filteredOn((event) -> event.messageId().equals(id))
+            .extracting(MessageIncidentEvent::kind)
+            .containsExactly(kinds));
+    }
+
+    @Test
+    void aHighMessageTakesTheReservedPlaceForWhichALowOneWaits() {
+        awaitCause(this.hub.send(message("night1", "hold").inGroup("a").withPriority(Priority.LOW)), "RUNNING");
+        String low = this.hub.send(message("night2", "hold").inGroup("a").withPriority(Priority.LOW));
+        awaitCause(low, "LIMIT");
+
+        awaitCause(this.hub.send(message("live", "hold").inGroup("a").withPriority(Priority.HIGH)), "RUNNING");
+
+        assertThat(awaitCause(low, "LIMIT").path("limit").asString()).isEqualTo("chat");
+    }
+
+    @Test
+    void aBusyReceiverNamesItsRunningMessage() {
+        String running = this.hub.send(message("busy", "hold"));
+        awaitCause(running, "RUNNING");
+        String other = CompletableFuture.supplyAsync(() -> this.members.getLast().hub().send(message("busy", "")),
+                Thread::startVirtualThread).join();
+        assertThat(awaitCause(other, "RECEIVER").path("blockedBy").asString()).isEqualTo(running);
+    }
+
+    @Test
+    void aPostponementHoldsBackTheSendersNextMessage() {
+        String first = this.hub.send(message("postponing", "postpone"));
+        String second = this.hub.send(message("postponing", ""));
+        assertThat(awaitCause(first, "POSTPONEMENT").hasNonNull("nextAttemptAt")).isTrue();
+        assertThat(awaitCause(second, "EARLIER_MESSAGE").path("blockedBy").asString()).isEqualTo(first);
+    }
+
+    @Test
+    void aRetryShowsTheExceptionsClassButNotItsText() {
+        assertThat(awaitCause(this.hub.send(message("failing", "fail")), "RETRY").toString())
+            .contains("java.lang.IllegalStateException")
+            .doesNotContain("secret");
+    }
+
+    @Test
+    void pausedAndDelayedMessagesAreExplainedAndTheirDiscardsAreReported() {
+        this.hub.pauseMessages(MessageSelector.ofGroup("paused"));
+        String delayed = this.hub.send(message("idle", "").inGroup("paused").at(Instant.now().plusSeconds(3600)));
+        awaitCause(delayed, "TIME");
+        // The members have read the pause by the time that this message is due.
+        String paused = this.hub.send(message("idle", "").inGroup("paused").at(Instant.now().plusSeconds(1)));
+        assertThat(awaitCause(paused, "PAUSE").path("pause").path("group").asString()).isEqualTo("paused");
+
+        this.members.getFirst().post(HUB + "/discard-messages", "{\"group\":\"paused\"}");
+
+        List.of(delayed, paused).forEach((id) -> awaitEvents(id, MessageIncidentEvent.Kind.DISCARDED));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void timeoutsAndGivingUpAreReported(CapturedOutput log) {
+        String dead = this.hub.send(HastyApi.class, "dead", HastyApi::hang);
+        String compensated = this.hub
+            .send(HubMessage.toEntity(HastyApi.class, "compensated", HastyApi::hang).onFailure(message("apology", "")));
+
+        awaitEvents(dead, MessageIncidentEvent.Kind.TIMED_OUT, MessageIncidentEvent.Kind.DEAD_LETTER);
+        awaitEvents(compensated, MessageIncidentEvent.Kind.TIMED_OUT, MessageIncidentEvent.Kind.COMPENSATED);
+        assertThat(log.getOut()).contains("has given up a message to child @entity/hasty/compensated");
+        JsonNode row = find(this.members.getLast(), "state=dead&id=@entity/hasty/dead", dead);
+        assertThat(row.path("errorSummary").asString()).contains("its timeout of 1000 ms");
+        assertThat(this.members.getLast().get(HUB + "/messages?state=dead&id=@entity/hasty/other").list("messages"))
+            .isEmpty();
+    }
+
+    interface ChatApi {
+
+        void answer(String action) throws InterruptedException;
+
+    }
+
+    interface HastyApi {
+
+        void hang() throws InterruptedException;
+
+    }
+
+    @HubEntity(value = "chat", idleTimeout = "10m")
+    static class Chat implements ChatApi {
+
+        @Override
+        public void answer(String action) throws InterruptedException {
+            switch (action) {
+                case "hold" -> released.await();
+                case "postpone" -> throw new MessagePostponedException(Duration.ofHours(1));
+                case "fail" -> throw new IllegalStateException("Postponed by the receiver for a secret");
+                default -> {
+                }
+            }
+        }
+
+    }
+
+    @HubEntity(value = "hasty", idleTimeout = "10m")
+    static class Hasty implements HastyApi {
+
+        @Override
+        public void hang() throws InterruptedException {
+            released.await();
+        }
+
+    }
+
+    @Import({ Chat.class, Hasty.class })
+    static class Beans {
+
+        @EventListener
+        void onIncident(MessageIncidentEvent event) {
+            events.add(event);
+        }
+
+    }
+
+}

@@ -1,0 +1,77 @@
+package io.processhub.internal.message;
+
+import java.time.Instant;
+import java.util.List;
+
+import io.processhub.MessagePause;
+import io.processhub.MessageSelector;
+import io.processhub.internal.message.MessageWait.Cause;
+import io.processhub.internal.message.MessageWait.ReceiverState;
+import io.processhub.internal.store.Lane;
+import io.processhub.internal.store.StoredMessage;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class MessageWaitTest {
+
+    private static final long NOW = 1000;
+
+    private final StoredMessage due = message("due", "sender", 0, 0, null);
+
+    private static StoredMessage message(String id, String sender, long dueAt, long retryAt, @Nullable String error) {
+        return new StoredMessage(id, id, sender, new StoredMessage.Invocation("child", "work()", "[]"), null, "{}", 1,
+                dueAt, StoredMessage.Status.PENDING, 0, error, Lane.NONE, retryAt);
+    }
+
+    private static MessageWait explain(StoredMessage message, StoredMessage... front) {
+        return MessageWait.of(message, new Given(null, null, List.of(front), ReceiverState.FREE, null), NOW);
+    }
+
+    @Test
+    void onlyAMessageOfTheSameSenderIsInTheWay() {
+        assertThat(explain(this.due, message("first", "other", 0, 2000, null), this.due).cause()).isEqualTo(Cause.READY);
+        assertThat(explain(this.due, message("first", "sender", 0, 0, null), this.due).blockedBy()).isEqualTo("first");
+        assertThat(explain(this.due, this.due, message("later", "sender", 0, 2000, null)))
+            .isEqualTo(new MessageWait(Cause.EARLIER_MESSAGE, Instant.ofEpochMilli(2000), "later", null, null));
+    }
+
+    @Test
+    void aMessageBeyondTheFrontIsNotClaimedToBeReady() {
+        assertThat(explain(this.due, message("first", "other", 0, 0, null)).cause()).isEqualTo(Cause.UNKNOWN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "FREE,LIMIT", "BUSY,RECEIVER", "PAUSED,RECEIVER", "NOT_RUNNING,RECEIVER", "UNDEFINED_TYPE,RELEASE",
+            "UNKNOWN,UNKNOWN" })
+    void aLimitIsTheCauseOnlyIfTheReceiverIsFree(ReceiverState receiver, Cause expected) {
+        assertThat(MessageWait.of(this.due, new Given(null, null, List.of(this.due), receiver, "partner"), NOW).cause())
+            .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "0,500,READY", "0,1500,PAUSE", "2000,1500,RETRY", "2000,2500,PAUSE" })
+    void theLaterOfAPauseAndARetryIsTheCause(long retryAt, long until, Cause expected) {
+        StoredMessage message = message("id", "sender", 0, retryAt, null);
+        MessagePause pause = new MessagePause(MessageSelector.ofType("mail"), "test", Instant.EPOCH,
+                Instant.ofEpochMilli(until));
+        assertThat(MessageWait.of(message, new Given(null, pause, List.of(message), ReceiverState.FREE, null), NOW).cause())
+            .isEqualTo(expected);
+    }
+
+    @Test
+    void aNoteExpiresWhenAnEarlierVersionStoresAnotherError() {
+        AttemptNote note = new AttemptNote(Cause.RELEASE, "text");
+        StoredMessage failed = message("id", "sender", 0, 2000, "current");
+        assertThat(explain(note.addTo(failed, "current")).cause()).isEqualTo(Cause.RELEASE);
+        assertThat(explain(note.addTo(failed, "earlier")).cause()).isEqualTo(Cause.RETRY);
+    }
+
+    private record Given(@Nullable String running, @Nullable MessagePause pause, List<StoredMessage> front,
+            ReceiverState receiver, @Nullable String occupiedLimit) implements MessageWait.Facts {
+    }
+
+}
