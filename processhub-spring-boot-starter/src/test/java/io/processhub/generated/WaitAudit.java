@@ -81,19 +81,37 @@ final class WaitAudit {
      * @param bound how long a message may wait without one, unless it is part of a crowd
      */
     void verify(Duration bound) {
-        Map<String, Long> readySince = new HashMap<>();
+        Map<String, Observation> unchangedSince = new HashMap<>();
         for (Observation seen : this.observations) {
             assertThat(isTrue(seen)).as("the journal confirms %s", seen).isTrue();
-            assertThat(seen.cause() != Cause.RUNNING && ranThroughout(seen)).as("%s was running", seen).isFalse();
-            if (seen.cause() == Cause.READY && this.plan.all(Crowd.class).isEmpty()) {
-                assertThat(seen.from() - readySince.computeIfAbsent(seen.id(), (_) -> seen.to()))
-                    .as("the unexplained wait of %s", seen)
-                    .isLessThan(bound.toMillis());
+            if (seen.cause() != Cause.RUNNING && seen.cause() != Cause.UNKNOWN) {
+                assertThat(ranThroughout(seen)).as("%s was running", seen).isFalse();
             }
-            else {
-                readySince.remove(seen.id());
+            long lasted = seen.from()
+                    - unchangedSince.merge(seen.id(), seen, (old, next) -> (old.cause() == next.cause()) ? old : next).to();
+            if (seen.cause() == Cause.READY && this.plan.all(Crowd.class).isEmpty()) {
+                assertThat(lasted).as("the unexplained wait of %s", seen).isLessThan(bound.toMillis());
+            }
+            if (lasted > this.slack.toMillis() && !this.plan.has(Plan.Behavior.BUSY)
+                    && seen.receiver().matches("@entity/(plain|transactional)/.*")) {
+                assertThat(switch (seen.cause()) {
+                    case RECEIVER -> otherWorkWentFirst(seen, seen.receiver() + " ", this.slack);
+                    // An attempt counts as recent for 10 s.
+                    case LIMIT -> otherWorkWentFirst(seen, " message", this.slack.plusSeconds(10));
+                    default -> true;
+                }).as("other work was in the way of %s", seen).isTrue();
             }
         }
+    }
+
+    /** Return whether work that had not ended long before began ahead of the observed. */
+    private boolean otherWorkWentFirst(Observation seen, String context, Duration recent) {
+        long end = first(Kind.RETURNED, seen.work());
+        return this.journal.find(Kind.RETURNED, Kind.THREW)
+            .stream()
+            .anyMatch((entry) -> entry.detail().contains(context) && !entry.subject().equals(seen.work())
+                    && entry.time().toEpochMilli() >= seen.from() - recent.toMillis()
+                    && first(Kind.BEGAN, entry.subject()) <= end);
     }
 
     private boolean isTrue(Observation seen) {
@@ -104,7 +122,7 @@ final class WaitAudit {
             case POSTPONEMENT -> first(Kind.POSTPONED, seen.work()) <= seen.to();
             case PAUSE -> (seen.pausedGroup() == null || seen.pausedGroup().equals(seen.group()))
                     && (this.plan.has(Feature.PAUSED_MESSAGES) || !this.plan.all(Crowd.class).isEmpty()
-                            || !this.journal.find(Kind.POSTPONED).isEmpty());
+                            || this.journal.find(Kind.POSTPONED).stream().anyMatch((entry) -> entry.time().toEpochMilli() <= seen.to()));
             case EARLIER_MESSAGE -> this.observations.stream()
                 .filter((other) -> other.id().equals(seen.blockedBy()))
                 .allMatch((other) -> other.receiver().equals(seen.receiver()) && precedes(other.work(), seen.work()));

@@ -98,7 +98,7 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
             .orElseGet(() -> DeliveryRules.order(own, Integer.MAX_VALUE).getFirst());
         // A message that has just been delivered is missing from the front too.
         if (!first.id().equals(message.id())
-                && (inFront || first.retryAt() > now || first.readyAt() <= message.readyAt())) {
+                && (inFront || first.readyAt() < message.readyAt())) {
             return new MessageWait(Cause.EARLIER_MESSAGE,
                     (first.retryAt() > now) ? Instant.ofEpochMilli(first.retryAt()) : null, first.id(), null, null);
         }

@@ -28,6 +28,7 @@ import io.processhub.internal.actuate.MessageOperations;
 import io.processhub.internal.actuate.OperatedHub;
 import io.processhub.internal.hub.HubParts;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.message.AttemptNote;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.store.Lane;
 import io.processhub.internal.store.MessageChange;
@@ -167,6 +168,10 @@ abstract class MessageContract {
         assertThat(store.backlog(this.cluster.clock().millis()).dead()).isPositive();
         assertThat(store.list(StoredMessage.Status.DEAD, "0-0", 100).messages())
             .anyMatch((message) -> message.error().contains("<b>"));
+        assertThat(store.listTo(ChildKey.of(this.receiver.id()), StoredMessage.Status.DEAD, 10)).singleElement()
+            .satisfies((message) -> assertThat(AttemptNote.find(message).text()).contains("IllegalStateException")
+                .doesNotContain("broken"));
+        assertThat(store.frontsOf(List.of(ChildKey.of(this.receiver.id())), this.cluster.clock().millis(), 10)).isEmpty();
     }
 
     @Test

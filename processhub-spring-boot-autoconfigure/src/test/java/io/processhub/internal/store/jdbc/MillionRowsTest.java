@@ -170,6 +170,10 @@ class MillionRowsTest {
         operations.put("list the last page", () -> store.catalog().list(new EntityCatalog.Range("k", "k1999899", 100)));
         operations.put("find the types", () -> store.catalog().findTypes((_) -> true));
         operations.put("read an inbox", () -> store.messages().next(ChildKey.of("r"), 1_500_000, 20));
+        operations.put("explain an inbox", () -> {
+            store.messages().frontsOf(List.of(ChildKey.of("r")), 1_500_000, 20);
+            store.messages().listTo(ChildKey.of("r"), StoredMessage.Status.PENDING, 20);
+        });
         operations.put("poll due messages", () -> store.messages()
             .findDue(1_500_000, new MessageStore.Due(ChildKey.of("r"), 1_200_000, 0, 0, Lane.NONE), 500));
         operations.put("read a lane and the pauses", () -> {
