@@ -127,8 +127,8 @@ groups:
         annotations:
           summary: "Messages in hub {{ $labels.hub }} are more than a minute late."
           description: >-
-            The first entries of the endpoint's messages?state=pending name the receiver, which may be failing, paused,
-            overloaded or behind a limit.
+            A message could have started and has not. Look for the causes READY and RECEIVER in the endpoint's
+            messages?state=pending, and for the health detail noProgress.
       - alert: ProcessHubDeadLetters
         expr: max by (job, hub) (processhub_messages_dead) > 0
         labels: {severity: warning}
