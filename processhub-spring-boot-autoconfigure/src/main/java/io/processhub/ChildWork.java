@@ -25,4 +25,16 @@ public interface ChildWork {
      */
     void publishProgress(Object value);
 
+    /**
+     * Return whether this work executes a message that has since been canceled, replaced
+     * or discarded. The result changes shortly after that has committed on any member.
+     * This method only reads a field, so it can be called often.
+     * <p>
+     * A method that returns still commits its changes. One that throws an exception is
+     * neither retried nor compensated.
+     * @return whether the message has been withdrawn; {@code false} for any other work
+     * @see HubCallOperations#cancelMessage(Class, String, String, boolean)
+     */
+    boolean isCanceled();
+
 }

@@ -361,6 +361,17 @@ public interface Hub {
         }
 
         /**
+         * Cancel a named message, and optionally interrupt its method.
+         * @param api the interface of an entity, or {@code null} if the ID is a child ID
+         * @param id the ID of the receiver
+         * @param name the name of the message
+         * @param interrupt whether to interrupt a running attempt
+         */
+        default void cancelMessage(@Nullable Class<?> api, String id, String name, boolean interrupt) {
+            throw new UnsupportedOperationException("cancelMessage");
+        }
+
+        /**
          * Pause some messages.
          * @param messages the messages to pause
          * @param duration how long the pause lasts, or {@code null} if it has no end

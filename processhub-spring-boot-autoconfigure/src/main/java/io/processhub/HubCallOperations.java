@@ -373,6 +373,35 @@ public interface HubCallOperations {
     }
 
     /**
+     * {@linkplain #cancelMessage(Class, String, String) Cancel} an entity's named message,
+     * and optionally interrupt its method if that is running. The method can also
+     * {@linkplain ChildWork#isCanceled() check for the cancellation} without an interrupt.
+     * <p>
+     * The interrupt follows the commit of the cancellation. Like that of a timeout, it
+     * never disturbs the method's commit, and a method that returns nevertheless takes
+     * effect. Unlike the cancellation, the request for an interrupt is not stored, so it
+     * is lost if this member crashes or cannot reach the receiver's member.
+     * @param api an interface that the entity implements
+     * @param id the ID of the entity
+     * @param name the name of the message
+     * @param interrupt whether to interrupt a running attempt
+     */
+    default void cancelMessage(Class<?> api, String id, String name, boolean interrupt) {
+        throw new UnsupportedOperationException("cancelMessage");
+    }
+
+    /**
+     * Cancel a child's named message, as
+     * {@link #cancelMessage(Class, String, String, boolean)} does for an entity.
+     * @param id the ID of the child
+     * @param name the name of the message
+     * @param interrupt whether to interrupt a running attempt
+     */
+    default void cancelMessage(String id, String name, boolean interrupt) {
+        throw new UnsupportedOperationException("cancelMessage");
+    }
+
+    /**
      * Pause some messages until they are {@linkplain #resumeMessages resumed}. A second
      * after this method has returned, none of them starts on any member. Running messages
      * end, and sending still succeeds.

@@ -293,6 +293,16 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     @Override
+    public void cancelMessage(Class<?> api, String id, String name, boolean interrupt) {
+        this.hub.calls().cancelMessage(api, id, name, interrupt);
+    }
+
+    @Override
+    public void cancelMessage(String id, String name, boolean interrupt) {
+        this.hub.calls().cancelMessage(null, id, name, interrupt);
+    }
+
+    @Override
     public MessagePause pauseMessages(MessageSelector messages) {
         return this.hub.calls().pauseMessages(messages, null);
     }

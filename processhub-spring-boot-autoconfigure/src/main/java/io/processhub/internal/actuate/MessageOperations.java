@@ -25,6 +25,7 @@ import io.processhub.internal.message.GroupBacklogs;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.message.MessageEncoder;
 import io.processhub.internal.message.MessageWait;
+import io.processhub.internal.protocol.Withdrawal;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
@@ -165,6 +166,9 @@ public record MessageOperations(OperatedHub hub) {
                 List<StoredMessage> discarded = page.messages().isEmpty() ? List.of()
                         : store().discardUnlocked(page.messages(), delivery.now());
                 discarded.forEach(delivery.incidents()::discarded);
+                if (!discarded.isEmpty()) {
+                    delivery.cancellations().announce(Withdrawal.ANY);
+                }
                 count += discarded.size();
                 after = page.next();
             }
@@ -195,6 +199,7 @@ public record MessageOperations(OperatedHub hub) {
         if (message.status() == StoredMessage.Status.PENDING) {
             commit("discard", message, (delivery) -> store().discard(message, delivery.now()));
             this.hub.hub().messages().incidents().discarded(message);
+            this.hub.hub().messages().cancellations().announce(Withdrawal.ANY);
             return Map.of("discarded", message.id(), "hint", MAY_BE_RUNNING);
         }
         commit("discard", message, (delivery) -> delivery.commit(List.of(new MessageChange.Consume(message))));

@@ -140,13 +140,18 @@ public class Execution implements AutoCloseable {
         return null;
     }
 
-    final ExecutionMonitor.Deadline interruptAfter(Duration timeout) {
+    /** Receive the action that makes {@link Step#TIMEOUT} interrupt the code early. */
+    protected void interruptibleBy(Runnable interrupter) {
+    }
+
+    final ExecutionMonitor.Deadline interruptAfter(@Nullable Duration timeout) {
         this.deadline = owner().monitor().interruptAfter(timeout);
         ThreadContext.current().withTimeout(this.deadline).bind();
+        interruptibleBy(this.deadline::interruptNow);
         return this.deadline;
     }
 
-    /** Return whether {@link Step#TIMEOUT} has interrupted the code. */
+    /** Return whether the code has been interrupted for exceeding its timeout. */
     protected final boolean hasTimedOut() {
         return this.deadline != null && this.deadline.isExceeded();
     }

@@ -1,6 +1,5 @@
 package io.processhub.internal.chain;
 
-import java.time.Duration;
 import java.util.function.Consumer;
 
 import io.processhub.internal.monitor.VirtualThreadSchedulerTuner;
@@ -69,15 +68,11 @@ public enum Step {
     COMMIT(Execution::beginUnit),
 
     /**
-     * Interrupts code that exceeds its configured timeout. The commit step is exempt, and
+     * Interrupts code that exceeds its configured timeout, or whose message is canceled
+     * with an interrupt. The commit step is exempt, and
      * {@code InterruptGuard} protects the end of a Spring transaction.
      */
-    TIMEOUT((execution) -> {
-        Duration timeout = execution.timeout();
-        if (timeout != null) {
-            execution.onExit(execution.interruptAfter(timeout)::close);
-        }
-    }),
+    TIMEOUT((execution) -> execution.onExit(execution.interruptAfter(execution.timeout())::close)),
 
     /**
      * Limits code that no caller waits for to a share of the application's connections.

@@ -31,6 +31,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
     public void stop(Duration timeout) throws InterruptedException {
         this.gate.shut();
         this.workers.job().cancel();
+        this.hosting.delivery().cancellations().flush();
         Polling.await(this.cluster::isIdle, Duration.ofSeconds(1));
         this.cluster.close();
     }
@@ -71,6 +72,7 @@ record CallOnlyMember(Cluster cluster, RequestGate gate, WorkerView workers, Hos
         @Override
         public void nodesChanged(String self, List<String> nodes) {
             CallOnlyMember.this.calling.notifications().nodesChanged(self, nodes);
+            CallOnlyMember.this.hosting.delivery().cancellations().workersChanged(self, nodes);
             CallOnlyMember.this.workers.nodesChanged(self, nodes);
         }
 

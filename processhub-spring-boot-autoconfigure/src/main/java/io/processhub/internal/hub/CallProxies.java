@@ -152,10 +152,15 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
 
     @Override
     public void cancelMessage(@Nullable Class<?> api, String id, String name) {
+        cancelMessage(api, id, name, false);
+    }
+
+    @Override
+    public void cancelMessage(@Nullable Class<?> api, String id, String name, boolean interrupt) {
         this.hub.run()
             .hosting()
             .sender()
-            .cancel((api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id), name);
+            .cancel((api != null) ? entityKey(api, id, CallOptions.defaults()) : ChildKey.of(id), name, interrupt);
     }
 
     @Override

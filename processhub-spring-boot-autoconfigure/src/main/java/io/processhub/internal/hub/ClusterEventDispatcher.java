@@ -8,6 +8,7 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
+import io.processhub.internal.protocol.Withdrawal;
 import io.processhub.internal.runtime.Cluster;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
@@ -18,11 +19,14 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
     public void anyNodeChanged(String self, List<String> nodes) {
         this.calling.notifications().nodesChanged(self, nodes);
         this.callers.nodesChanged(nodes);
+        // A member may have crashed, or been cut off, between a commit and its hint.
+        this.hosting.delivery().cancellations().receive(Withdrawal.ANY);
     }
 
     @Override
     public void nodesChanged(String self, List<String> nodes) {
         this.states.nodesChanged(nodes);
+        this.hosting.delivery().cancellations().workersChanged(self, nodes);
         this.view.post(new CoordinatorInput.NodesChanged(self, nodes));
     }
 
@@ -41,7 +45,10 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
                 this.calling.notifications().renewSoon();
                 this.view.post(new CoordinatorInput.Received(hello));
             }
-            case Message.Watching watching -> this.calling.notifications().receive(watching);
+            case Message.Watching watching -> {
+                this.calling.notifications().receive(watching);
+                watching.withdrawals().forEach(this.hosting.delivery().cancellations()::receive);
+            }
             case Message.PollWorker poll -> this.callers.receive(poll);
             case Message.Stalls report -> this.control.stalls().receive(report);
             case EntityMessage entities -> this.hosting.entityRequests().directory().receive(entities);

@@ -41,6 +41,9 @@ final class CallExecution extends MailboxExecution {
     CallExecution(Invocation call, Callee callee, CodeOwner owner, RunningWork.Piece piece) {
         super(call, callee, owner, piece);
         this.call = call;
+        if (call instanceof MessageAttempt attempt) {
+            piece.handle().canceledIf(attempt.cancellation()::isCanceled);
+        }
     }
 
     @Override
@@ -155,6 +158,13 @@ final class CallExecution extends MailboxExecution {
         return (this.call instanceof MessageAttempt attempt) ? attempt.timeout() : null;
     }
 
+    @Override
+    protected void interruptibleBy(Runnable interrupter) {
+        if (this.call instanceof MessageAttempt attempt) {
+            attempt.cancellation().interruptWith(interrupter);
+        }
+    }
+
     private @Nullable CallResult rollBack(CallOutcome outcome, Throwable failure) {
         unit().resultCompleted();
         if (this.call instanceof MessageAttempt attempt && postpone(attempt, outcome, failure)) {
@@ -207,12 +217,12 @@ final class CallExecution extends MailboxExecution {
             return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED, FailureText.withRoot(thrown)));
         }
         if (unit().wasDeniedConnection(thrown)) {
-            CallFailures.log(unit().child().child(), outcome.method(), thrown);
+            outcome.logFailure(thrown);
             return outcome.failed(CallResult.Failed.of(Reason.OVERLOADED,
                     "the call was not executed: " + FailureText.withCauses(thrown)));
         }
         if (unit().isWriteFailure(thrown)) {
-            CallFailures.log(unit().child().child(), outcome.method(), thrown);
+            outcome.logFailure(thrown);
             return outcome.failed(CallResult.Failed.of(Reason.CHILD_STOPPED,
                     "the transaction was rolled back: " + thrown.getMessage()));
         }

@@ -68,8 +68,7 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
                                 invalidArguments, this.json);
         // A message from tell has no caller that would receive the violations.
         boolean reachesCaller = this.expectsDeclared || invalidArguments && !this.method.equals(ChildMethods.RECEIVE);
-        if (declared == null || !reachesCaller) {
-            CallFailures.log(this.unit.child().child(), this.method, thrown);
+        if ((declared == null || !reachesCaller) && logFailure(thrown)) {
             this.unit.child().recordError(this.method, thrown);
         }
         String text = switch (committed) {
@@ -84,6 +83,18 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
         return failed(
                 new CallResult.Failed(new CallMessage.Failure(Reason.CHILD_THREW, text + FailureText.withCauses(thrown),
                         thrown.getClass().getName(), declared, false, committed != Committed.NOTHING)));
+    }
+
+    /**
+     * Log an exception and return {@code true}, unless the message has been canceled,
+     * whose method is expected to throw.
+     */
+    boolean logFailure(Throwable thrown) {
+        boolean expected = this.message != null && this.message.cancellation().isCanceled();
+        if (!expected) {
+            CallFailures.log(this.unit.child().child(), this.method, thrown);
+        }
+        return !expected;
     }
 
     MessageAttempt.Outcome postponed(MessagePostponedException postponement) {

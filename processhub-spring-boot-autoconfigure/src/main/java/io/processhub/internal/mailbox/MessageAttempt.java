@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,
         MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout,
-        CompletableFuture<Outcome> outcome, AtomicReference<@Nullable FailureSummary> summary) implements Invocation {
+        CompletableFuture<Outcome> outcome, AtomicReference<@Nullable FailureSummary> summary,
+        Cancellation cancellation) implements Invocation {
 
     /**
      * The context entry of a compensation that describes why the original message failed.
@@ -84,7 +85,8 @@ public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<
             MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout) {
         context.put(DeclaredExceptions.CONTEXT_ENTRY, "");
         return new MessageAttempt(message, new IncomingArguments.Serialized(message.call().args(), json, true), context,
-                outbox, pending, timeout, new CompletableFuture<>(), new AtomicReference<@Nullable FailureSummary>());
+                outbox, pending, timeout, new CompletableFuture<>(), new AtomicReference<@Nullable FailureSummary>(),
+                new Cancellation());
     }
 
     @Override

@@ -34,6 +34,8 @@ final class CallerTransaction implements TransactionSynchronization {
 
     private final Map<Object, MessageCommits.Notice> notices = new LinkedHashMap<>();
 
+    private final Withdrawals withdrawals = new Withdrawals();
+
     private final MessageDelivery delivery;
 
     private final TransactionalStore.SharedTransaction shared;
@@ -59,6 +61,7 @@ final class CallerTransaction implements TransactionSynchronization {
         CallerTransaction transaction = current(delivery, connections);
         transaction.shared.add(change);
         transaction.late = true;
+        transaction.withdrawals.addFor(change);
         if (change instanceof MessageChange.Send(StoredMessage message) && message.dueAt() <= message.sentAt()
                 && transaction.notices.size() < MAX_NOTIFIED.get()) {
             MessageCommits.Notice notice = delivery.commits().noticeOf(message);
@@ -137,6 +140,7 @@ final class CallerTransaction implements TransactionSynchronization {
             if (this.late || joinedEnded) {
                 this.shared.commitLateChanges();
             }
+            this.withdrawals.take().forEach(this.delivery.cancellations()::announce);
             this.notices.values().forEach(this.delivery.commits()::announce);
         }
         else {

@@ -299,6 +299,8 @@ final class MessageAttempts {
                 if (!this.turn.arrived() || MessageAttempts.this.inboxes.isPaused(this.message)) {
                     return false;
                 }
+                MessageAttempts.this.commits.cancellations()
+                    .track(this.attempt, Duration.ofMillis(now() - this.readAt));
                 this.begun = this.message.needsRunningCopy() ? MessageAttempts.this.inboxes.store().start(this.message)
                         : !this.message.isNamed() && now() - this.readAt < MAX_UNCHECKED.toMillis()
                                 || isWanted(this.message);
@@ -339,6 +341,12 @@ final class MessageAttempts {
             CompletableFuture<Outcome> outcome = this.attempt.outcome();
             this.turn.awaitReceiver(this.mailbox, outcome);
             Outcome result = outcome.join();
+            if (this.begun && this.attempt.cancellation().isCanceled()) {
+                MessageAttempts.this.incidents.attemptEnded(MessageIncidentEvent.Kind.CANCELED, this.message,
+                        "the message was canceled, replaced or discarded while it was running, and "
+                                + ((result.verdict() == Verdict.DONE) ? "its attempt has committed"
+                                        : "its attempt has failed"));
+            }
             QueuedMessage next = this.substitute;
             return (next != null) ? next.await()
                     : new Attempted(this.begun ? this.attempt.message() : this.message, result);

@@ -48,7 +48,11 @@ final class MessageCommits implements MessageOutbox {
 
     private final ReceiverQueue queue;
 
-    MessageCommits(StateSettings settings, Inboxes inboxes, MessageLimits limits, ReceiverQueue queue) {
+    private final MessageCancellations cancellations;
+
+    MessageCommits(StateSettings settings, Inboxes inboxes, MessageLimits limits, ReceiverQueue queue,
+            MessageCancellations cancellations) {
+        this.cancellations = cancellations;
         this.settings = settings;
         this.inboxes = inboxes;
         this.limits = limits;
@@ -57,6 +61,10 @@ final class MessageCommits implements MessageOutbox {
 
     Job job() {
         return this.retries;
+    }
+
+    MessageCancellations cancellations() {
+        return this.cancellations;
     }
 
     @Override
@@ -96,6 +104,7 @@ final class MessageCommits implements MessageOutbox {
     @Override
     public void committed(List<MessageChange> changes) {
         for (MessageChange change : changes) {
+            this.cancellations.committed(change);
             if (change instanceof MessageChange.Send(StoredMessage message)
                     && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= this.inboxes.now()) {
                 announce(noticeOf(message));

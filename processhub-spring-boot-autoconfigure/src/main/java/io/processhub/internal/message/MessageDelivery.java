@@ -103,7 +103,8 @@ public final class MessageDelivery {
         InstantSource clock = settings.entities().clock();
         this.inboxes = new Inboxes(store, clock, receivers.locator()::typeOf,
                 new MessagePauses(store, clock, this.limits::current));
-        this.commits = new MessageCommits(settings, this.inboxes, this.limits, this.queue);
+        this.commits = new MessageCommits(settings, this.inboxes, this.limits, this.queue,
+                new MessageCancellations(members.cluster(), store));
         Permits permits = new Permits(members, members.cluster().texts());
         this.activity = new ReceiverActivity(receivers, members, this.limits);
         this.inspector = new MessageInspector(receivers, this.inboxes, this.limits, permits, this.activity);
@@ -129,6 +130,10 @@ public final class MessageDelivery {
 
     public MessagePauses pauses() {
         return this.inboxes.pauses();
+    }
+
+    public MessageCancellations cancellations() {
+        return this.commits.cancellations();
     }
 
     public MessageStalls stalls() {

@@ -56,9 +56,9 @@ public record MessageSender(String hubId, MessageDelivery delivery, StateSetting
         return stored.id();
     }
 
-    public void cancel(ChildKey receiver, String name) {
+    public void cancel(ChildKey receiver, String name, boolean interrupt) {
         EventLoops.warnIfBlocked(ProcessHubOperations.class, "cancelMessage");
-        add(new MessageChange.Cancel(this.delivery.requireDatabase().messages().slotOf(receiver, name)));
+        add(new MessageChange.Cancel(this.delivery.requireDatabase().messages().slotOf(receiver, name), interrupt));
     }
 
     private void add(MessageChange change) {

@@ -107,8 +107,12 @@ public final class ExecutionMonitor {
     /**
      * Interrupt the current thread each time that a timeout elapses, until the returned
      * handle is closed.
+     * @param timeout the timeout, or {@code null} to interrupt only on request
      */
-    public Deadline interruptAfter(Duration timeout) {
+    public Deadline interruptAfter(@Nullable Duration timeout) {
+        if (timeout == null) {
+            return new Deadline(Long.MAX_VALUE);
+        }
         Deadline deadline = new Deadline(timeout.toNanos());
         this.deadlines.add(deadline);
         return deadline;
@@ -218,6 +222,11 @@ public final class ExecutionMonitor {
 
         private boolean exceeded;
 
+        /** Whether a requested interrupt waits for the end of a transaction. */
+        private boolean requested;
+
+        private boolean interrupted;
+
         private boolean closed;
 
         private Deadline(long timeout) {
@@ -230,8 +239,23 @@ public final class ExecutionMonitor {
                     && (this.endingSince == null || now - this.endingSince >= this.timeout)) {
                 this.since = now;
                 this.exceeded = true;
-                this.thread.interrupt();
+                interrupt();
             }
+            else if (!this.closed && this.requested && this.endingSince == null) {
+                interrupt();
+            }
+        }
+
+        private void interrupt() {
+            this.requested = false;
+            this.interrupted = true;
+            this.thread.interrupt();
+        }
+
+        /** Interrupt the code once, as soon as no transaction is ending. */
+        public synchronized void interruptNow() {
+            this.requested = true;
+            check();
         }
 
         @Override
@@ -263,6 +287,10 @@ public final class ExecutionMonitor {
         }
 
         @Override
+        public synchronized boolean hasInterrupted() {
+            return this.interrupted;
+        }
+
         public synchronized boolean isExceeded() {
             return this.exceeded;
         }
@@ -272,7 +300,7 @@ public final class ExecutionMonitor {
         public synchronized void close() {
             this.closed = true;
             ExecutionMonitor.this.deadlines.remove(this);
-            if (this.exceeded) {
+            if (this.interrupted) {
                 Thread.interrupted();
             }
         }

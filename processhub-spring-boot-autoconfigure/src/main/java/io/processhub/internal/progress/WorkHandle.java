@@ -2,6 +2,7 @@ package io.processhub.internal.progress;
 
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
@@ -24,6 +25,8 @@ public final class WorkHandle implements ChildWork {
     private volatile @Nullable ProgressBoard board;
 
     private volatile boolean failed;
+
+    private volatile BooleanSupplier canceled = () -> false;
 
     private ChildProgress.Status status = ChildProgress.Status.RUNNING;
 
@@ -64,13 +67,23 @@ public final class WorkHandle implements ChildWork {
         }
     }
 
+    public void canceledIf(BooleanSupplier condition) {
+        this.canceled = condition;
+    }
+
+    @Override
+    public boolean isCanceled() {
+        return this.canceled.getAsBoolean();
+    }
+
     /** Record that the method or its commit has failed. */
     public void fail() {
         this.failed = true;
     }
 
     public void end() {
-        end(this.failed ? ChildProgress.Status.FAILED : ChildProgress.Status.COMPLETED);
+        ChildProgress.Status failure = isCanceled() ? ChildProgress.Status.CANCELED : ChildProgress.Status.FAILED;
+        end(this.failed ? failure : ChildProgress.Status.COMPLETED);
     }
 
     /** End the work with a status, unless it has already ended. */

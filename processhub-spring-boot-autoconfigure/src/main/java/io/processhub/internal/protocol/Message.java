@@ -298,9 +298,11 @@ public sealed interface Message
      * @param changed children that the receiver watches, and whose states may have
      * changed
      * @param progress the subscriptions to progress, and its values
+     * @param withdrawals hints for running messages, which an earlier version ignores
+     * here, whereas it would warn about a new type of message
      */
     record Watching(String node, List<ChildKey> watched, List<ChildKey> ended, List<ChildKey> changed,
-            @Nullable ProgressExchange progress) implements Message {
+            @Nullable ProgressExchange progress, List<Withdrawal> withdrawals) implements Message {
     }
 
     /**

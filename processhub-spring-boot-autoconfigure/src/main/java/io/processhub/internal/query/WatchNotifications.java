@@ -181,7 +181,7 @@ public final class WatchNotifications {
         ProgressLink link = this.links.get(node);
         ProgressExchange progress = (link != null) ? link.next() : null;
         if (progress != null || !watched.isEmpty() || !ended.isEmpty() || !changed.isEmpty()) {
-            this.cluster.send(node, new Message.Watching(this.self, watched, ended, changed, progress));
+            this.cluster.send(node, new Message.Watching(this.self, watched, ended, changed, progress, List.of()));
             LockSupport.parkNanos(SEND_PAUSE);
         }
     }

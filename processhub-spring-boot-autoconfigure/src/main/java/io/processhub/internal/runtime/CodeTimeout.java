@@ -24,7 +24,7 @@ public interface CodeTimeout {
     }
 
     /** Return whether this timeout is known to have interrupted the thread. */
-    default boolean isExceeded() {
+    default boolean hasInterrupted() {
         return false;
     }
 

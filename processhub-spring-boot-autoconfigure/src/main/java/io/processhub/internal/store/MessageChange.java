@@ -32,8 +32,17 @@ public sealed interface MessageChange {
     record Send(StoredMessage message) implements MessageChange {
     }
 
-    /** Removes the message in a slot, if there is one. */
-    record Cancel(String slot) implements MessageChange {
+    /**
+     * Removes the message in a slot, if there is one.
+     *
+     * @param interrupt whether to interrupt a running attempt after the commit
+     */
+    record Cancel(String slot, boolean interrupt) implements MessageChange {
+
+        public Cancel(String slot) {
+            this(slot, false);
+        }
+
     }
 
     /**

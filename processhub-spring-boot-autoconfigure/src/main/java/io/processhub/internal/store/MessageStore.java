@@ -2,6 +2,7 @@ package io.processhub.internal.store;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -28,6 +29,13 @@ public interface MessageStore {
      * discarded. Concurrent calls share a query.
      */
     boolean exists(StoredMessage message);
+
+    /**
+     * Return the IDs of the running messages that have been canceled, replaced or
+     * discarded. One that its own attempt has consumed does not count.
+     * @param running the {@linkplain StoredMessage#runningCopy() rows} of the attempts
+     */
+    Set<String> findWithdrawn(List<StoredMessage> running);
 
     /**
      * Exchange a named message for its {@linkplain StoredMessage#runningCopy() running

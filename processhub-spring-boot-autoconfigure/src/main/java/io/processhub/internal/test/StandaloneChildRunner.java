@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -42,6 +43,7 @@ import io.processhub.internal.json.JsonStateSerializer;
 import io.processhub.internal.json.ValueJson;
 import io.processhub.internal.mailbox.CallReplies;
 import io.processhub.internal.mailbox.CallResult;
+import io.processhub.internal.mailbox.Cancellation;
 import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.mailbox.IdempotencyKey;
 import io.processhub.internal.mailbox.IncomingArguments;
@@ -299,9 +301,11 @@ public final class StandaloneChildRunner {
         }
     }
 
-    CompletableFuture<MessageAttempt.Outcome> deliver(StoredMessage message, MessageOutbox outbox) {
+    CompletableFuture<MessageAttempt.Outcome> deliver(StoredMessage message, MessageOutbox outbox,
+            Consumer<Cancellation> beforeStart) {
         MessageAttempt attempt = MessageAttempt.of(message, this.json, MessageEncoder.contextOf(message), outbox,
                 () -> true, null);
+        beforeStart.accept(attempt.cancellation());
         deliver(List.of(attempt));
         return attempt.outcome();
     }

@@ -28,6 +28,7 @@ import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.internal.entity.AlarmTimer;
 import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.mailbox.Cancellation;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.message.DeliveryRules;
 import io.processhub.internal.message.MessageEncoder;
@@ -57,6 +58,9 @@ public final class StandaloneMessages implements MessageOutbox {
     private final Map<String, Retry> retries = new ConcurrentHashMap<>();
 
     private final List<PauseSet.Stored> pauses = new CopyOnWriteArrayList<>();
+
+    /** The attempts that have not consumed their messages, by slot. */
+    private final Map<String, Cancellation> running = new ConcurrentHashMap<>();
 
     private final InstantSource clock;
 
@@ -103,7 +107,17 @@ public final class StandaloneMessages implements MessageOutbox {
 
             @Override
             public void cancelMessage(String id, String name) {
-                add(new MessageChange.Cancel(TextDigest.hex(id, name)));
+                cancelMessage(id, name, false);
+            }
+
+            @Override
+            public void cancelMessage(Class<?> api, String id, String name, boolean interrupt) {
+                cancelMessage(keys.apply(api, id).value(), name, interrupt);
+            }
+
+            @Override
+            public void cancelMessage(String id, String name, boolean interrupt) {
+                add(new MessageChange.Cancel(TextDigest.hex(id, name), interrupt));
             }
 
             @Override
@@ -167,10 +181,12 @@ public final class StandaloneMessages implements MessageOutbox {
         for (MessageChange change : changes) {
             switch (change) {
                 case MessageChange.Send(StoredMessage message) -> {
+                    cancelRunning(message.slot(), false);
                     this.begun.remove(message.slot());
                     this.stored.putLast(message.slot(), message);
                 }
-                case MessageChange.Cancel(String slot) -> {
+                case MessageChange.Cancel(String slot, boolean interrupt) -> {
+                    cancelRunning(slot, interrupt);
                     this.begun.remove(slot);
                     this.stored.remove(slot);
                 }
@@ -186,9 +202,16 @@ public final class StandaloneMessages implements MessageOutbox {
                         this.stored.putFirst(message.slot(), message);
                     }
                 }
-                case MessageChange.Consume(StoredMessage message) -> this.stored.remove(message.slot(), message);
+                case MessageChange.Consume(StoredMessage message) -> {
+                    this.running.remove(message.slot());
+                    this.stored.remove(message.slot(), message);
+                }
             }
         }
+    }
+
+    private void cancelRunning(String slot, boolean interrupt) {
+        Optional.ofNullable(this.running.get(slot)).ifPresent((attempt) -> attempt.cancel(interrupt));
     }
 
     /** Return all messages in the order in which they are due. */
@@ -225,10 +248,13 @@ public final class StandaloneMessages implements MessageOutbox {
     /** Make one attempt to deliver a message, and wait for it. */
     public void deliver(Due due, StandaloneChildRunner receiver) {
         StoredMessage message = due.message();
-        MessageAttempt.Outcome outcome = receiver.deliver(message, this).join();
+        MessageAttempt.Outcome outcome = receiver
+            .deliver(message, this, (attempt) -> this.running.put(message.slot(), attempt))
+            .join();
+        Cancellation cancellation = this.running.remove(message.slot());
         int failures = this.retries.getOrDefault(message.id(), new Retry(0, 0)).failures() + 1;
         MessagePostponedException postponed = outcome.postponement();
-        if (outcome.verdict() == MessageAttempt.Verdict.DONE) {
+        if (outcome.verdict() == MessageAttempt.Verdict.DONE || (cancellation != null && cancellation.isCanceled())) {
             // The receiver reports its commit to its own messages if it has sent any.
             committed(List.of(new MessageChange.Consume(message)));
         }

@@ -291,7 +291,7 @@ final class TransactionConnection implements TransactionSynchronization {
 
     private void recordInterrupt() {
         CodeTimeout timeout = ThreadContext.current().timeout();
-        this.interrupted |= Thread.currentThread().isInterrupted() || (timeout != null && timeout.isExceeded());
+        this.interrupted |= Thread.currentThread().isInterrupted() || (timeout != null && timeout.hasInterrupted());
     }
 
     @Override

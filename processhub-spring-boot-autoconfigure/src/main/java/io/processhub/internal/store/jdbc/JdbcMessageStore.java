@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -196,7 +197,7 @@ final class JdbcMessageStore implements MessageStore {
                     consumed.add(message);
                 }
                 case MessageChange.Send(StoredMessage message) -> sent.putLast(message.slot(), message);
-                case MessageChange.Cancel(String slot) -> {
+                case MessageChange.Cancel(String slot, _) -> {
                     sent.remove(slot);
                     canceled.add(slot);
                 }
@@ -455,6 +456,38 @@ final class JdbcMessageStore implements MessageStore {
         Set<RowState> rows = this.rowReads.execute(message, 0);
         return rows.contains(RowState.pending(message))
                 && (!message.isRunningCopy() || rows.contains(RowState.started(message)));
+    }
+
+    @Override
+    public Set<String> findWithdrawn(List<StoredMessage> running) {
+        return this.executor.execute((session) -> {
+            Set<String> withdrawn = new HashSet<>();
+            for (List<StoredMessage> part : session.split(running, (_) -> 0)) {
+                Map<List<String>, String> found = readQueues(session, part);
+                for (StoredMessage message : part) {
+                    String own = found.get(List.of(message.slot(), message.id()));
+                    boolean hasName = found.containsKey(List.of(message.originalSlot(), message.id()));
+                    if (own != null && (own.equals(this.discardedQueue) || !hasName)) {
+                        withdrawn.add(message.id());
+                    }
+                }
+            }
+            return withdrawn;
+        });
+    }
+
+    /** Return the queues of some messages' rows and names, by their slots and IDs. */
+    private Map<List<String>, String> readQueues(SqlSession session, List<StoredMessage> messages) throws SQLException {
+        List<String> slots = messages.stream()
+            .flatMap((message) -> Stream.of(message.slot(), message.originalSlot()))
+            .distinct()
+            .toList();
+        Map<List<String>, String> found = new HashMap<>();
+        session
+            .query(new Sql("select slot, id, queue from " + this.table + " where ").in("slot", slots),
+                    (row) -> Map.entry(List.of(row.getString(1), row.getString(2)), row.getString(3)))
+            .forEach((row) -> found.put(row.getKey(), row.getValue()));
+        return found;
     }
 
     private Set<RowState> readRows(List<StoredMessage> messages) {

@@ -1,0 +1,42 @@
+package io.processhub.internal.message;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.processhub.internal.protocol.Withdrawal;
+import io.processhub.internal.size.Size;
+import io.processhub.internal.store.MessageChange;
+import io.processhub.internal.store.StoredMessage;
+
+/** Collects hints, and summarizes them if there are many. Thread-safe. */
+final class Withdrawals {
+
+    private static final Size MAX_LISTED = Size.of("Withdrawals.MAX_LISTED", 1000);
+
+    private final Set<Withdrawal> hints = new LinkedHashSet<>();
+
+    /** Add the hint for a change, and return whether it can withdraw a message. */
+    boolean addFor(MessageChange change) {
+        if (change instanceof MessageChange.Cancel(String slot, boolean interrupt)) {
+            add(new Withdrawal(slot, "", interrupt));
+            return true;
+        }
+        if (change instanceof MessageChange.Send(StoredMessage message) && message.isNamed()) {
+            add(new Withdrawal(message.slot(), message.id(), false));
+            return true;
+        }
+        return false;
+    }
+
+    synchronized void add(Withdrawal hint) {
+        this.hints.add((hint.interrupt() || this.hints.size() < MAX_LISTED.get()) ? hint : Withdrawal.ANY);
+    }
+
+    synchronized List<Withdrawal> take() {
+        List<Withdrawal> taken = List.copyOf(this.hints);
+        this.hints.clear();
+        return taken;
+    }
+
+}
