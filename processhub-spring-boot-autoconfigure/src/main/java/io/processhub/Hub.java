@@ -294,6 +294,15 @@ public interface Hub {
         }
 
         /**
+         * Erase entities or messages.
+         * @param selector what to erase
+         * @return a future that completes when nothing selected remains
+         */
+        default CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
+            throw new UnsupportedOperationException("erase");
+        }
+
+        /**
          * Return access to the stored states of an entity type.
          * @param <S> the type of the state
          * @param api an interface that exactly one entity type of this member implements

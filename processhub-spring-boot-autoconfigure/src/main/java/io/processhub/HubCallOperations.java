@@ -222,6 +222,8 @@ public interface HubCallOperations {
     /**
      * Delete the state, alarm and idempotency keys of an entity, in order with its calls.
      * A later call finds a new entity. Deleting an entity that does not exist succeeds.
+     * Its pending and failed messages to itself are deleted too. To remove all its other
+     * messages as well, use {@link #erase}.
      * <p>
      * If an entity deletes itself in a call, message, alarm or listener, the future
      * completes at once. The deletion is then the last change that this work commits.
@@ -248,6 +250,31 @@ public interface HubCallOperations {
      */
     default CompletableFuture<Void> deleteEntity(Class<?> api, String id, CallOptions options) {
         throw new UnsupportedOperationException("deleteEntity");
+    }
+
+    /**
+     * Erase what the hub stores about some entities or about a group of messages. For an
+     * entity, that is its state, alarm, last error and idempotency keys, the messages to
+     * and from it in every status, and the pauses that it has set. For a group, it is the
+     * messages and pauses. The states of other children are not searched.
+     * <p>
+     * This member works in batches, independently of the caller's transaction, until it
+     * finds nothing more. Running work of a selected entity is interrupted if it does not
+     * end soon. If another child is executing a selected message, the erasure waits for
+     * it. A later call or message creates a new entity, so stop that traffic first.
+     * <p>
+     * An erasure is not atomic. Repeat it if it fails or this member crashes.
+     * @param selector what to erase
+     * @return a future that completes when nothing selected remains. It fails if the
+     * store does not support the selector, if the hub stops, or after at least two
+     * minutes without progress.
+     * @throws IllegalArgumentException if no member has the entity type, or the ID is too
+     * long
+     * @throws ProcessHubException if this member is not running, has no quorum or only
+     * calls
+     */
+    default CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
+        throw new UnsupportedOperationException("erase");
     }
 
     /**

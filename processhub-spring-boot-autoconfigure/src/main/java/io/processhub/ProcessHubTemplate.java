@@ -251,6 +251,11 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     @Override
+    public CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
+        return this.hub.calls().erase(selector);
+    }
+
+    @Override
     public <S> StoredEntities<S> entities(Class<?> api, Class<S> stateType) {
         return this.hub.calls().entities(api, stateType);
     }

@@ -110,10 +110,12 @@ final class Architecture {
         table.put("range", with(table.get("child"), "registry", "event", "child"));
         table.put("call", List.of("", "protocol", "registry", "runtime", "json", "type", "transaction", "mailbox"));
         table.put("source", List.of("", "protocol", "runtime", "chain", "type", "event"));
+        table.put("erasure",
+                List.of("", "protocol", "runtime", "store", "json", "type", "state", "mailbox", "entity", "message"));
         table.put("hub",
                 with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "store", "json", "type", "state",
                         "event", "monitor", "transaction", "mailbox", "entity", "message", "message.limit", "query", "child", "range",
-                        "call", "source", "progress"));
+                        "call", "source", "progress", "erasure"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime", "store"));
         table.put("hazelcast.tls", List.of("", "runtime"));
         table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "store", "hazelcast.wire", "hazelcast.tls"));

@@ -105,7 +105,7 @@ public final class ProcessHubEndpoint {
      */
     private static final Set<String> DONE = Set.of("start", "stop", "pause", "resume", "move", "discard-message",
             "discard-dead-letters", "discard-messages", "pause-messages", "resume-messages", "replace-state",
-            "delete-entity");
+            "delete-entity", "erase");
 
     private final List<OperatedHub> hubs;
 
@@ -299,8 +299,8 @@ public final class ProcessHubEndpoint {
      * pause-moves}, {@code resume-moves}, {@code rebalance}, {@code trigger},
      * {@code retry-message}, {@code discard-message}, {@code retry-dead-letters},
      * {@code discard-dead-letters}, {@code discard-messages}, {@code pause-messages},
-     * {@code resume-messages}, {@code replace-state}, {@code delete-entity} and {@code
-     * reset-cluster-size}
+     * {@code resume-messages}, {@code replace-state}, {@code delete-entity},
+     * {@code erase} and {@code reset-cluster-size}
      * @param id the ID of the child ({@code start}, {@code stop}, {@code pause},
      * {@code resume}, {@code restart}, {@code
      * move}), of the message or entity, or the name of the schedule ({@code trigger})
@@ -329,6 +329,8 @@ public final class ProcessHubEndpoint {
      * {@code resume-messages}, {@code discard-messages})
      * @param duration how long the pause lasts, such as {@code 30m}
      * ({@code pause-messages})
+     * @param prefix the beginning of the entities' IDs ({@code erase}, which also takes
+     * {@code type}, {@code id} and {@code group})
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */
@@ -337,7 +339,8 @@ public final class ProcessHubEndpoint {
             @Nullable String id, @Nullable String member, @Nullable String members, @Nullable String weight,
             @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags,
             @Nullable String tag, @Nullable String slot, @Nullable String revision, @Nullable String json,
-            @Nullable String search, @Nullable String limit, @Nullable String group, @Nullable String duration) {
+            @Nullable String search, @Nullable String limit, @Nullable String group, @Nullable String duration,
+            @Nullable String prefix) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.write(operation);
         }
@@ -357,13 +360,46 @@ public final class ProcessHubEndpoint {
                     new MessagePauseOperations(named).resume(new MessageSelector(type, limit, group));
                 case "replace-state" -> new EntityActions(named, type, id).replace(revision, json, values(context));
                 case "delete-entity" -> new EntityActions(named, type, id).delete();
+                case "erase" -> new EntityActions(named, type, id).erase(prefix, group);
                 default ->
                     new HubActions(named, id, member, members, weight, force, type, args, tags, tag).act(operation);
             });
         });
         this.audit.write(context, operation, new AuditTrail.ActionParameters(hub, id, member, members, weight, tag,
-                type, search, limit, group, duration), answer);
+                type, search, limit, group, duration, prefix), answer);
         return answer;
+    }
+
+    /**
+     * Perform an operator action that needs no {@code prefix}.
+     * @param context the security context
+     * @param hub the ID of the hub
+     * @param operation the name of the action
+     * @param id the request parameter of that name
+     * @param member the request parameter of that name
+     * @param members the request parameter of that name
+     * @param weight the request parameter of that name
+     * @param force the request parameter of that name
+     * @param type the request parameter of that name
+     * @param args the request parameter of that name
+     * @param tags the request parameter of that name
+     * @param tag the request parameter of that name
+     * @param slot the request parameter of that name
+     * @param revision the request parameter of that name
+     * @param json the request parameter of that name
+     * @param search the request parameter of that name
+     * @param limit the request parameter of that name
+     * @param group the request parameter of that name
+     * @param duration the request parameter of that name
+     * @return the response
+     */
+    public WebEndpointResponse<Object> act(SecurityContext context, String hub, String operation, @Nullable String id,
+            @Nullable String member, @Nullable String members, @Nullable String weight, @Nullable String force,
+            @Nullable String type, @Nullable String args, @Nullable String tags, @Nullable String tag,
+            @Nullable String slot, @Nullable String revision, @Nullable String json, @Nullable String search,
+            @Nullable String limit, @Nullable String group, @Nullable String duration) {
+        return act(context, hub, operation, id, member, members, weight, force, type, args, tags, tag, slot, revision,
+                json, search, limit, group, duration, null);
     }
 
     /**

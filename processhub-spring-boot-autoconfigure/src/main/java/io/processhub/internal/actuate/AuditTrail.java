@@ -35,10 +35,11 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
      * @param limit the limit that selects messages, if any
      * @param group the group that selects messages, if any
      * @param duration the duration of a pause, if any
+     * @param prefix the beginning of the erased IDs, if any
      */
     public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
             @Nullable String weight, @Nullable String tag, @Nullable String type, @Nullable String search,
-            @Nullable String limit, @Nullable String group, @Nullable String duration) {
+            @Nullable String limit, @Nullable String group, @Nullable String duration, @Nullable String prefix) {
 
         private Map<String, @Nullable Object> data() {
             Map<String, @Nullable Object> data = new LinkedHashMap<>();
@@ -53,6 +54,7 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
             data.put("limit", this.limit);
             data.put("group", this.group);
             data.put("duration", this.duration);
+            data.put("prefix", this.prefix);
             data.values().removeIf(Objects::isNull);
             return data;
         }

@@ -5,6 +5,8 @@ import java.util.Objects;
 
 import io.processhub.CallOptions;
 import io.processhub.ChildKey;
+import io.processhub.ErasureResult;
+import io.processhub.ErasureSelector;
 import io.processhub.internal.entity.EntityMaintenance;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.store.EntityCatalog;
@@ -50,6 +52,13 @@ public record EntityActions(OperatedHub hub, @Nullable String type, @Nullable St
             .deleteEntity(Object.class, EntityKeys.id(key),
                     CallOptions.defaults().withEntityType(EntityKeys.type(key))));
         return Map.of("deleted", key.value());
+    }
+
+    /** Erase this entity, the entities with a prefix, or the messages of a group. */
+    public Object erase(@Nullable String prefix, @Nullable String group) {
+        ErasureResult result = HubActions
+            .await(this.hub.operations().erase(new ErasureSelector(this.type, this.id, prefix, group)));
+        return Map.of("entities", result.entities(), "messages", result.messages(), "pauses", result.pauses());
     }
 
 }

@@ -47,7 +47,7 @@ public record HubActions(OperatedHub hub, @Nullable String id, @Nullable String 
     private static final List<String> KNOWN = List.of("start", "stop", "pause", "resume", "restart", "move", "cordon",
             "uncordon", "weight", "drain", "pause-moves", "resume-moves", "rebalance", "reset-cluster-size", "trigger",
             "retry-message", "discard-message", "retry-dead-letters", "discard-dead-letters", "discard-messages",
-            "pause-messages", "resume-messages", "replace-state", "delete-entity");
+            "pause-messages", "resume-messages", "replace-state", "delete-entity", "erase");
 
     public Object act(String operation) {
         return switch (operation) {

@@ -47,7 +47,8 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
             Map.entry("entities", Set.of("type", "prefix", "limit", "after")),
             Map.entry("entity", Set.of("type", "id")),
             Map.entry("replace-state", Set.of("type", "id", "revision", "json")),
-            Map.entry("delete-entity", Set.of("type", "id")));
+            Map.entry("delete-entity", Set.of("type", "id")),
+            Map.entry("erase", Set.of("type", "id", "prefix", "group")));
 
     private static final EndpointId ENDPOINT = EndpointId.of("processhub");
 

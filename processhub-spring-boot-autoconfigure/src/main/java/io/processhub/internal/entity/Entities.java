@@ -28,9 +28,7 @@ import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.size.Size;
 import io.processhub.internal.state.StateSettings;
 import io.processhub.internal.store.AlarmIndex;
-import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.DueAlarm;
-import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.StateQueries;
 import io.processhub.internal.time.Time;
@@ -107,9 +105,7 @@ public final class Entities {
     /** Create the deletion of the entities whose retention has passed. */
     public DueWork.Source createRetentionSweep(String type, Duration retention, ChildClient.Caller calls,
             SharedTexts texts) {
-        // The position of a pass must last as long as the entities do.
-        SharedTexts positions = (this.maintenance.settings().store().mapOf(type) instanceof DurableStateStore durable
-                && durable.rows().entities() instanceof ConditionalEntityStore table) ? new StoredTexts(table) : texts;
+        SharedTexts positions = this.maintenance.retentionPositions(type, texts);
         return new RetentionSweep(type, retention, this.maintenance, calls, this.responsible, this.background,
                 positions);
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
@@ -15,11 +16,14 @@ import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.mailbox.IncomingCall;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.query.StateReader;
+import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateLoader;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.ConditionalEntityStore;
+import io.processhub.internal.store.DurableStateStore;
 import io.processhub.internal.store.EntityCatalog;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.transaction.StateBinding;
@@ -137,6 +141,28 @@ public record EntityMaintenance(StateSettings settings, ChildTypes types) {
                 && entity.writtenAt() < this.settings.entities().clock().millis() - retention.toMillis()
                 && (database == null || !database.isInstalled()
                         || database.messages().countDue(entity.key(), Long.MAX_VALUE, 1) == 0);
+    }
+
+    /** The position of a retention's pass must last as long as the entities do. */
+    SharedTexts retentionPositions(String type, SharedTexts inMemory) {
+        return (this.settings.store().mapOf(type) instanceof DurableStateStore durable
+                && durable.rows().entities() instanceof ConditionalEntityStore table) ? new StoredTexts(table)
+                        : inMemory;
+    }
+
+    /**
+     * Remove the shared position of a type's retention if it is the child ID of an erased
+     * entity, and return whether it was. This method blocks.
+     */
+    public boolean eraseRetentionPosition(String type, SharedTexts inMemory, Predicate<String> erased) {
+        SharedTexts positions = (this.settings.store().database() != null) ? retentionPositions(type, inMemory)
+                : inMemory;
+        String position = positions.get(RetentionSweep.POSITION + type);
+        if (position == null || !erased.test(position)) {
+            return false;
+        }
+        positions.replace(RetentionSweep.POSITION + type, position, "");
+        return true;
     }
 
 }

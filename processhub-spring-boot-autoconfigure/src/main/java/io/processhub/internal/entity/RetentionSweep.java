@@ -26,6 +26,9 @@ import io.processhub.internal.type.ChildClient;
  */
 final class RetentionSweep implements DueWork.Source {
 
+    /** Precedes the type in the key of the shared position. */
+    static final String POSITION = "retention/";
+
     private static final Size PAGE = Size.of("RetentionSweep.PAGE", 500);
 
     private static final WorkKind EXPIRY = WorkKind.of("retention", 4, 50);
@@ -103,7 +106,7 @@ final class RetentionSweep implements DueWork.Source {
     }
 
     private void sharePosition() {
-        String key = "retention/" + this.type;
+        String key = POSITION + this.type;
         String shared = this.texts.get(key);
         if (this.starting && shared != null && shared.compareTo(this.after) > 0) {
             this.after = shared;

@@ -13,6 +13,8 @@ import io.processhub.CallOptions;
 import io.processhub.ChildCallException;
 import io.processhub.ChildKey;
 import io.processhub.ChildProgress;
+import io.processhub.ErasureResult;
+import io.processhub.ErasureSelector;
 import io.processhub.Hub;
 import io.processhub.HubMessage;
 import io.processhub.MemberId;
@@ -116,6 +118,11 @@ record CallProxies(LocalHub hub, ChildTypes types) implements Hub.Calls {
                 Objects.requireNonNullElse(options.timeout(), ChildClient.TIMEOUT), null)
             .thenAccept((_) -> {
             });
+    }
+
+    @Override
+    public CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
+        return this.hub.erase(selector);
     }
 
     @Override

@@ -17,6 +17,8 @@ import io.processhub.ChildError;
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
 import io.processhub.ChildSpec;
+import io.processhub.ErasureResult;
+import io.processhub.ErasureSelector;
 import io.processhub.Hub;
 import io.processhub.Member;
 import io.processhub.MemberId;
@@ -29,6 +31,8 @@ import io.processhub.UpdateResult;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.call.CallerContext;
 import io.processhub.internal.entity.EntityMaintenance;
+import io.processhub.internal.erasure.Erasure;
+import io.processhub.internal.erasure.ErasureScope;
 import io.processhub.internal.event.HubListener;
 import io.processhub.internal.mailbox.ChildIdentity;
 import io.processhub.internal.mailbox.ChildObserver;
@@ -488,6 +492,17 @@ public final class LocalHub implements Hub {
     public CompletableFuture<EntityMaintenance.Result> replaceState(ChildKey entity,
             EntityMaintenance.Replacement replacement) {
         return EntityMaintenance.request(this.run.calls(), entity, replacement);
+    }
+
+    CompletableFuture<ErasureResult> erase(ErasureSelector selector) {
+        HubRun present = this.run;
+        present.gate().requireChanges();
+        Erasure erasure = new Erasure(selector, new ErasingMember(present, this.types, this.cluster.texts()),
+                new EntityMaintenance(present.hosting().checkpoints().settings(), this.types));
+        present.participation().takeChildren();
+        logRequest("erase " + selector);
+        return guard(CompletableFuture.supplyAsync(erasure::run, Threads.virtual("processhub-erasure")::start),
+                (key) -> new ErasureScope(selector).hasEntity(key.value()), "erase()");
     }
 
     public MessageDelivery messages() {

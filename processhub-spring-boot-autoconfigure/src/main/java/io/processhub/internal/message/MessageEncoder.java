@@ -143,6 +143,12 @@ public record MessageEncoder(ValueJson json, long maxSize, BiFunction<HubMessage
         return option(message, GROUP);
     }
 
+    /** Return the group in a stored context, which is empty for a discarded message. */
+    public static @Nullable String groupIn(String context) {
+        return (context.contains(GROUP) && ValueJson.PLAIN.read(context, CONTEXT) instanceof Map<?, ?> entries
+                && entries.get(GROUP) instanceof String group) ? group : null;
+    }
+
     /** Return the hash of a message's group, which is empty if it has none. */
     public static String groupKeyOf(StoredMessage message) {
         // An earlier version stores no lane when it sends a compensation or retries a

@@ -196,7 +196,7 @@ public final class MessagePauses {
             .stream()
             .filter((pause) -> pause.content().source() == PauseSet.Source.RECEIVER)
             .toList();
-        MessagePause pause = add(messages, "child " + message.receiver(), PauseSet.Source.RECEIVER, until,
+        MessagePause pause = add(messages, PauseSet.BY_CHILD + message.receiver(), PauseSet.Source.RECEIVER, until,
                 earlier.stream().filter((known) -> known.until() <= until).toList());
         if (earlier.isEmpty()) {
             this.postponements.info(type, "Child {} has postponed the messages of {} until {}", message.receiver(),

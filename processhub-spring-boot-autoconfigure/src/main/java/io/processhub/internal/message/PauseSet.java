@@ -20,6 +20,9 @@ public final class PauseSet {
 
     static final PauseSet NONE = new PauseSet(List.of());
 
+    /** Precedes the ID of the receiver that has set a pause. It is stored. */
+    public static final String BY_CHILD = "child ";
+
     /** The pauses by the hash of their group, which is empty for those of all groups. */
     private final Map<String, List<Stored>> byGroup;
 

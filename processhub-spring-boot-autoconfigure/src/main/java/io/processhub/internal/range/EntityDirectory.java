@@ -99,6 +99,15 @@ public final class EntityDirectory {
      * leaves out a member that does not respond.
      */
     public List<ChildRecord> list(Predicate<MemberId> members, EntityMessage.EntityFilter filter) {
+        return collect(members, filter, false);
+    }
+
+    /** List the entities on all members, and fail if one does not respond. */
+    public List<ChildRecord> listAll(EntityMessage.EntityFilter filter) {
+        return collect((_) -> true, filter, true);
+    }
+
+    private List<ChildRecord> collect(Predicate<MemberId> members, EntityMessage.EntityFilter filter, boolean strict) {
         Set<MemberId> holders = new HashSet<>();
         this.rules.view().forEach((row) -> {
             if (EntityRanges.isRange(row.key())) {
@@ -107,6 +116,7 @@ public final class EntityDirectory {
         });
         List<CompletableFuture<List<ChildRecord>>> lists = holders.stream()
             .map((member) -> list(member, filter, new ArrayList<>()))
+            .map((list) -> strict ? list : list.exceptionally((_) -> List.of()))
             .toList();
         // An entity that moves meanwhile is reported twice.
         Map<ChildKey, ChildRecord> found = new TreeMap<>();
@@ -123,7 +133,6 @@ public final class EntityDirectory {
                 Math.min(PAGE.get(), filter.limit() - found.size()));
         return request(member, () -> CompletableFuture.supplyAsync(() -> list(page), THREADS),
                 (node, number) -> new EntityMessage.ListEntities(node, number, page), LOOKUP_TIMEOUT)
-            .exceptionally((_) -> List.of())
             .thenCompose((records) -> {
                 found.addAll(records);
                 return (records.size() == PAGE.get() && found.size() < filter.limit()) ? list(member, filter, found)

@@ -157,6 +157,11 @@ public final class LocalRanges {
                 && RememberedEntities.omits(host.checkpoints().store().memory(), entity);
     }
 
+    /** Return the entities on the stored list of any range. This method blocks. */
+    public List<ChildKey> rememberedIn(ChildKey range) {
+        return RememberedEntities.read(this.environment.threads().host().checkpoints().store().memory(), range);
+    }
+
     /** Return the number of active entities by type. */
     Map<String, Long> counts() {
         return this.ranges.values()

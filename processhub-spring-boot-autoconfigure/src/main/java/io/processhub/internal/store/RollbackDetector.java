@@ -33,7 +33,7 @@ public final class RollbackDetector {
      * The idempotency key that records the removal of a row, which would otherwise look
      * like its loss.
      */
-    static final UUID REMOVAL = new UUID(0, 0);
+    public static final UUID REMOVAL = new UUID(0, 0);
 
     /** The version in the sample of a removed row. */
     private static final long DELETED = Long.MAX_VALUE;

@@ -89,6 +89,8 @@ public interface TransactionalStore {
 
     EntityCatalog catalog();
 
+    ErasureStore erasure();
+
     /** Identifies an idempotency key of the child that a row belongs to. */
     record KeyId(ChildKey row, UUID key) {
     }

@@ -383,6 +383,26 @@ class StoredDataEndpointClusterTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = { "durable", "memory" })
+    void erasureRemovesOnlyTheSelectedEntity(String type) throws Accounts.Refused {
+        passivated(type, "erased");
+        passivated(type, "erased-not");
+        assertThat(post("erase", Map.of("type", type, "id", "erased")).body().path("entities").asInt()).isOne();
+        assertThat(post("erase", Map.of("type", type, "prefix", "ERASED")).body().path("entities").asInt(-1)).isZero();
+        assertThat(account(type, "erased").amounts()).isEmpty();
+        assertThat(account(type, "erased-not").amounts()).hasSize(1);
+        assertThat(audited("ERASE", "erased")).isNotEmpty();
+    }
+
+    @Test
+    void erasureRejectsAnUnclearSelection() {
+        List<Map<String, String>> requests = List.of(Map.of("type", "durable"), Map.of("prefix", ""), Map.of("id", "a"),
+                Map.of("prefix", "a", "group", "a"), Map.of("type", "durable", "group", "a"),
+                Map.of("type", "ordinary", "id", "a"), Map.of("prefix", "a", "search", "a"));
+        assertThat(requests).allSatisfy((fields) -> assertThat(post("erase", fields).status()).isEqualTo(400));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = { "messages?state=lost", "messages?after=x", "messages?limit=0", "messages?status=dead",
             "entities", "entities?type=ordinary", "entity?type=durable" })
     void invalidRequestSaysWhatIsExpected(String path) {

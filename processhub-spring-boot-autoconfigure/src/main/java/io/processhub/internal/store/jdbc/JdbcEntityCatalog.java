@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 import io.processhub.ChildKey;
 import io.processhub.internal.protocol.EntityKeys;
@@ -108,21 +109,22 @@ record JdbcEntityCatalog(SqlExecutor executor, String table, String hubId, boole
             .toList();
     }
 
-    /** Skips from type to type through the index, with one query each. */
     @Override
     public Set<String> findTypes(Predicate<String> filter) {
-        Set<String> types = new HashSet<>();
+        return findAllTypes().stream()
+            .filter((type) -> filter.test(type) && hasContent(EntityKeys.prefixOf(type)))
+            .collect(Collectors.toSet());
+    }
+
+    /** Skips from type to type through the index, with one query each. */
+    Set<String> findAllTypes() {
         Set<String> visited = new HashSet<>();
         ChildKey key = this.migrated ? firstKey(EntityKeys.PREFIX) : null;
         // A table with the wrong collation could return a type again.
         while (key != null && EntityKeys.isEntity(key) && visited.add(EntityKeys.type(key))) {
-            String prefix = EntityKeys.prefixOf(EntityKeys.type(key));
-            if (filter.test(EntityKeys.type(key)) && hasContent(prefix)) {
-                types.add(EntityKeys.type(key));
-            }
-            key = firstKey(Sql.endOf(prefix));
+            key = firstKey(Sql.endOf(EntityKeys.prefixOf(EntityKeys.type(key))));
         }
-        return types;
+        return visited;
     }
 
     /** With a list index, the key may belong to another hub. */

@@ -27,6 +27,7 @@ import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
 import io.processhub.internal.store.ConditionalEntityStore.Write;
 import io.processhub.internal.store.EntityCatalog;
+import io.processhub.internal.store.ErasureStore;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.SharedRequests;
@@ -63,6 +64,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
     private final JdbcMessageStore messages;
 
+    private final ErasureStore erasure;
+
     private final SharedRequests<Commit, Optional<Boolean>> messageCommits = new SharedRequests<>(this::commitTogether);
 
     private final StatementLimit singleCommits = new StatementLimit();
@@ -98,6 +101,8 @@ public final class JdbcTransactionalStore implements TransactionalStore {
                 new RowAddresses(() -> this.messages.longSnapshot() != null));
         this.states = new JdbcEntityStore(database, this.entities, settings.timeout());
         this.tables = List.of(this.entities.name(), this.keys.table(), tables.prefix() + "MESSAGE");
+        this.erasure = new JdbcErasureStore(SqlExecutor.forBackground(database, settings.timeout()), this.entities,
+                this.keys, tables.prefix() + "MESSAGE", settings.clock());
         this.settings = settings;
         this.matcher = new DatabaseMatcher(database, this.executor, settings.timeout());
     }
@@ -157,6 +162,11 @@ public final class JdbcTransactionalStore implements TransactionalStore {
     @Override
     public MessageStore messages() {
         return this.messages;
+    }
+
+    @Override
+    public ErasureStore erasure() {
+        return this.erasure;
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import io.processhub.ChildKey;
 import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.size.Size;
+import io.processhub.internal.store.RollbackDetector;
 import io.processhub.internal.store.StateEnvelope.Receipt;
 import io.processhub.internal.store.TransactionalStore.KeyId;
 import io.processhub.internal.store.jdbc.dialect.CombinedStatements;
@@ -123,6 +124,20 @@ record KeyTable(String table, String hubId, Duration retention) {
                     (combined != null) ? combined.deleteKeyRanges(this.table, part.stream().map(this::rangeOf).toList())
                             : session.dialect().deleteFrom(this.table).add(whereChildren(part)));
         }
+    }
+
+    /**
+     * Delete some keys of a child, except for the record of its removal, and return
+     * whether more may remain.
+     */
+    boolean deleteSome(SqlSession session, ChildKey row) throws SQLException {
+        List<String> ids = session.query(new Sql("select id from " + this.table).add(whereChild(row))
+            .add(" and id <> ?", id(new KeyId(row, RollbackDetector.REMOVAL)))
+            .add(" order by id" + session.dialect().limit(PURGE_SIZE.get())), (found) -> found.getString(1));
+        if (!ids.isEmpty()) {
+            session.update(session.dialect().deleteFrom(this.table).add(" where ").in("id", ids));
+        }
+        return ids.size() == PURGE_SIZE.get();
     }
 
     /**

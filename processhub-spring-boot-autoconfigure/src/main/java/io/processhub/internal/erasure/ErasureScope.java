@@ -1,0 +1,65 @@
+package io.processhub.internal.erasure;
+
+import java.util.Objects;
+
+import io.processhub.ChildKey;
+import io.processhub.ErasureSelector;
+import io.processhub.internal.json.ValueJson;
+import io.processhub.internal.message.MessageEncoder;
+import io.processhub.internal.message.PauseSet;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.store.ErasureStore;
+import io.processhub.internal.store.StoredMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Decides what an erasure selects. This class performs no I/O and reads no clock. */
+public record ErasureScope(ErasureSelector selector) {
+
+    /** Return whether a child ID or the name of a sender is that of a selected entity. */
+    public boolean hasEntity(String child) {
+        int slash = child.indexOf('/', EntityKeys.PREFIX.length());
+        if (!child.startsWith(EntityKeys.PREFIX) || slash <= EntityKeys.PREFIX.length()) {
+            return false;
+        }
+        String type = this.selector.type();
+        String prefix = this.selector.prefix();
+        String id = child.substring(slash + 1);
+        return (type == null || child.startsWith(EntityKeys.prefixOf(type)))
+                && ((prefix != null) ? id.startsWith(prefix) : id.equals(this.selector.id()));
+    }
+
+    /** Return the entity if only one is selected. */
+    @Nullable ChildKey single() {
+        String type = this.selector.type();
+        String id = this.selector.id();
+        return (type != null && id != null) ? EntityKeys.of(type, id) : null;
+    }
+
+    /** Return the beginning of the selected child IDs of a type. */
+    String prefixIn(String type) {
+        String id = this.selector.id();
+        return EntityKeys.prefixOf(type) + ((id != null) ? id : Objects.requireNonNull(this.selector.prefix()));
+    }
+
+    boolean hasMessage(ErasureStore.MessageRow row) {
+        String group = this.selector.group();
+        return (group != null) ? group.equals(MessageEncoder.groupIn(row.json()))
+                : hasEntity(row.sender()) || hasEntity(row.receiver());
+    }
+
+    boolean hasCompensationOf(ErasureStore.MessageRow row) {
+        String json = row.compensation();
+        return json != null
+                && ValueJson.PLAIN.read(json, StoredMessage.Invocation.class) instanceof StoredMessage.Invocation call
+                && hasEntity(call.receiver());
+    }
+
+    boolean hasPause(ErasureStore.MessageRow row) {
+        PauseSet.Content pause = (PauseSet.Content) Objects
+            .requireNonNull(ValueJson.PLAIN.readLeniently(row.json(), PauseSet.Content.class));
+        String group = this.selector.group();
+        return (group != null) ? group.equals(pause.messages().group()) : pause.source() == PauseSet.Source.RECEIVER
+                && hasEntity(pause.by().substring(PauseSet.BY_CHILD.length()));
+    }
+
+}

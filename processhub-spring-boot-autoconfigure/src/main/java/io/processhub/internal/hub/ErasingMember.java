@@ -1,0 +1,91 @@
+package io.processhub.internal.hub;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+
+import io.processhub.ChildKey;
+import io.processhub.ChildRecord;
+import io.processhub.Claim;
+import io.processhub.internal.erasure.ErasureHost;
+import io.processhub.internal.mailbox.HubCommand;
+import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.runtime.SharedTexts;
+import io.processhub.internal.runtime.WorkKind;
+import io.processhub.internal.type.ChildTypes;
+
+/** Connects an erasure to the parts of a running member. */
+record ErasingMember(HubRun run, ChildTypes types, SharedTexts texts) implements ErasureHost {
+
+    private static final WorkKind ERASURE = WorkKind.of("erasure", 4, 50);
+
+    @Override
+    public void requireChanges() {
+        this.run.gate().requireChanges();
+        this.run.awaitTrustedDatabase();
+    }
+
+    @Override
+    public Set<String> entityTypes() {
+        Set<String> found = new TreeSet<>(this.types.entityTypes(Object.class));
+        this.run.view()
+            .members()
+            .stream()
+            .flatMap((member) -> member.application().types().stream())
+            .filter((type) -> !this.types.names().contains(type) && !type.contains("/"))
+            .forEach(found::add);
+        return found;
+    }
+
+    @Override
+    public List<ChildKey> listActive(String prefix) {
+        EntityMessage.EntityFilter filter = new EntityMessage.EntityFilter("", prefix, "", Integer.MAX_VALUE);
+        List<ChildRecord> active = new ArrayList<>(this.run.hosting().entityRequests().directory().listAll(filter));
+        this.run.hosting().registry().forEachRecord((row) -> {
+            if (!row.isRemoved() && filter.matches(row.key())) {
+                active.add(row);
+            }
+        });
+        return active.stream().map(ChildRecord::key).toList();
+    }
+
+    @Override
+    public Set<ChildKey> findActive(Collection<ChildKey> children) {
+        Set<ChildKey> active = new HashSet<>(children);
+        this.run.hosting().registry().findEntities(children).forEach((key, row) -> {
+            if (row.flatMap(ChildRecord::active)
+                .filter((claim) -> claim.state() != Claim.State.FAILED && claim.state() != Claim.State.RESTARTING)
+                .isEmpty()) {
+                active.remove(key);
+            }
+        });
+        return active;
+    }
+
+    @Override
+    public List<ChildKey> rememberedIn(ChildKey range) {
+        return this.run.hosting().ranges().rememberedIn(range);
+    }
+
+    @Override
+    public CompletableFuture<?> send(ChildKey child, HubCommand command, Duration timeout) {
+        return this.run.member()
+            .background()
+            .submit(ERASURE, command.name(),
+                    () -> this.run.calls()
+                        .call(child, command.signature(void.class), new Object[0], timeout)
+                        .thenApply((_) -> true));
+    }
+
+    @Override
+    public void passivate(List<ChildKey> entities) {
+        // The next pass finds an entity that has not ended.
+        this.run.hosting().entityRequests().stop(entities).join();
+    }
+
+}

@@ -1,0 +1,151 @@
+package io.processhub.internal.erasure;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+import io.processhub.CallOptions;
+import io.processhub.ErasureResult;
+import io.processhub.ErasureSelector;
+import io.processhub.HubMessage;
+import io.processhub.MessageSelector;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.StateLostEvent;
+import io.processhub.internal.erasure.Chats.Chat;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.transaction.AccountCluster;
+import io.processhub.support.SmallSizes;
+import io.processhub.support.TestApplications;
+import io.processhub.support.TestDatabase;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import org.springframework.jdbc.core.JdbcTemplate;
+
+import static io.processhub.internal.erasure.Chats.MARKER;
+import static io.processhub.internal.erasure.Chats.TENANT;
+import static io.processhub.internal.erasure.Chats.chat;
+import static io.processhub.support.TestApplications.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Erases a tenant that has data in every place where the hub stores any. */
+@Tag("extended")
+class ErasureClusterTest {
+
+    private static final List<String> OTHERS = List.of("AC_ME%/1", "acxme%/1", "ac_mex/1", "ac_me%");
+
+    private static final Duration LATER = Duration.ofDays(1);
+
+    @ParameterizedTest
+    @ValueSource(strings = { "postgres", "mysql" })
+    void erasedTenantLeavesNoTraceAndOthersLoseNothing(String vendor) {
+        try (SmallSizes _ = SmallSizes.inJvm(Map.of("EntityEraser.PAGE", 2, "MessageEraser.PAGE", 10));
+                TestDatabase database = vendor.equals("mysql") ? TestDatabase.mySql() : TestDatabase.postgres();
+                AccountCluster cluster = new AccountCluster(database.url(), List.of(Chats.class),
+                        "processhub.messages.max-attempts=1")) {
+            ProcessHubTemplate hub = cluster.hub();
+            JdbcTemplate jdbc = cluster.jdbc();
+            Queue<StateLostEvent> losses = cluster.recordLosses();
+            OTHERS.forEach((id) -> chat(hub, id).write("kept"));
+            hub.pauseMessages(MessageSelector.ofGroup("kept"));
+            String kept = hub.send(write(OTHERS.getFirst(), "kept").after(LATER).onFailure(write(TENANT + 0, MARKER)));
+            storeEntities(hub, jdbc);
+            storeMessages(cluster);
+            Chats.created.clear();
+
+            CompletableFuture<ErasureResult> group = hub.erase(ErasureSelector.ofGroup(TENANT));
+            ErasureResult entities = eraseWhileTheProviderAnswers(hub, jdbc);
+
+            assertThat(get(group)).isEqualTo(new ErasureResult(0, 1, 2));
+            assertThat(entities.entities()).isEqualTo(10);
+            assertThat(entities.messages()).isGreaterThanOrEqualTo(17);
+            assertThat(entities.pauses()).isOne();
+            assertThat(Chats.traces(jdbc)).isEmpty();
+            assertThat(Chats.created).as("activated").noneMatch((id) -> id.contains("idle"));
+            assertThat(hub.children()).noneMatch((row) -> row.key().value().contains(TENANT));
+            assertThat(hub.entities(Chats.Draft.class, Chats.Text.class).list("", null, 10).entities()).isEmpty();
+            assertThat(get(hub.erase(ErasureSelector.ofPrefix(TENANT)))).isEqualTo(new ErasureResult(0, 0, 0));
+            assertThat(OTHERS).allSatisfy((id) -> assertThat(chat(hub, id).write("kept").writes()).isEqualTo(2));
+            assertThat(jdbc.queryForList("select id from PROCESSHUB_MESSAGE where inbox is not null", String.class))
+                .containsExactly(kept);
+            assertThat(hub.messagePauses()).hasSize(1);
+            assertThat(chat(hub, TENANT + "idle-0").write("new").writes()).isOne();
+            assertThat(losses).isEmpty();
+        }
+    }
+
+    private static HubMessage write(String id, String text) {
+        return HubMessage.toEntity(Chat.class, id, (chat) -> chat.write(text));
+    }
+
+    private static void storeEntities(ProcessHubTemplate hub, JdbcTemplate jdbc) {
+        String idle = "@entity/chat/" + TENANT + "idle-";
+        for (int i = 0; i < 4; i++) {
+            chat(hub, TENANT + "idle-" + i).write(MARKER);
+            get(hub.stop(idle + i));
+        }
+        jdbc.update("update PROCESSHUB_ENTITY set content = ?, last_error = ? where child_key = ?",
+                ("{" + MARKER).getBytes(StandardCharsets.UTF_8), MARKER, idle + 1);
+        String insert = "insert into PROCESSHUB_ENTITY (hub_id, child_key, epoch, version, content)"
+                + " values ('default', ?, 1, 1, ?)";
+        jdbc.update(insert, "@retention/chat", (idle + 2).getBytes(StandardCharsets.UTF_8));
+        jdbc.update(insert, "@entity/removed/" + TENANT + 0, MARKER.getBytes(StandardCharsets.UTF_8));
+        for (int i = 0; i < 2; i++) {
+            chat(hub, TENANT + i).write(MARKER);
+            hub.entity(Chats.Draft.class, TENANT + i, CallOptions.defaults().withTimeout(TestApplications.LONG))
+                .write(MARKER);
+        }
+        get(hub.stop("@entity/draft/" + TENANT + 0));
+    }
+
+    private static void storeMessages(AccountCluster cluster) {
+        ProcessHubTemplate hub = cluster.hub();
+        chat(hub, TENANT + 0).failLater(MARKER);
+        chat(hub, TENANT + 0).ask(MARKER, LATER.toMillis());
+        hub.send(HubMessage.toEntity(Chat.class, TENANT + 0, (chat) -> chat.fail(MARKER))
+            .onFailure(write(TENANT + 0, MARKER)));
+        hub.send(HubMessage.toEntity(Chat.class, TENANT + 1, (chat) -> chat.postpone(MARKER)).inGroup("postponed"));
+        List<String> delayed = IntStream.range(0, 12)
+            .mapToObj((i) -> hub.send(write(TENANT + "idle-" + i, MARKER).after(LATER)))
+            .toList();
+        MessageStore store = cluster.bean(LocalHub.class).messages().requireDatabase().messages();
+        store.discard(Objects.requireNonNull(store.find(delayed.getFirst())), cluster.clock().millis());
+        hub.send(write("absent", MARKER).inGroup(TENANT).after(LATER));
+        hub.pauseMessages(new MessageSelector("chat", null, TENANT), Duration.ofSeconds(1));
+        hub.pauseMessages(MessageSelector.ofGroup(TENANT));
+        cluster.clock().advance(Duration.ofSeconds(2));
+        await().untilAsserted(
+                () -> assertThat(cluster.jdbc().queryForList("select status from PROCESSHUB_MESSAGE", String.class))
+                    .contains("DEAD", "COMPENSATED"));
+        await().until(() -> hub.messagePauses().size() == 3);
+    }
+
+    /** The late answer creates its chat again. */
+    private static ErasureResult eraseWhileTheProviderAnswers(ProcessHubTemplate hub, JdbcTemplate jdbc) {
+        chat(hub, TENANT + "slow").ask(MARKER, 0);
+        await().until(Chats.slowWork::hasQueuedThreads);
+        CompletableFuture<ErasureResult> erasure = hub.erase(ErasureSelector.ofPrefix(TENANT));
+        try {
+            await().until(() -> jdbc.queryForList("select child_key from PROCESSHUB_ENTITY", String.class)
+                .stream()
+                .noneMatch((key) -> key.contains(TENANT + "idle")));
+            assertThat(erasure).isNotDone();
+        }
+        finally {
+            Chats.slowWork.release();
+        }
+        ErasureResult result = get(erasure);
+        assertThat(hub.entities(Chats.Provider.class, Chats.Text.class).find("shared")).as("the provider's commit")
+            .contains(new Chats.Text("", 1));
+        return result;
+    }
+
+}
