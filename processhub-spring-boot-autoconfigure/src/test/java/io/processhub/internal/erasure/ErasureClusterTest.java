@@ -78,8 +78,18 @@ class ErasureClusterTest {
                 .containsExactly(kept);
             assertThat(hub.messagePauses()).hasSize(1);
             assertThat(chat(hub, TENANT + "idle-0").write("new").writes()).isOne();
+            assertDeletionRemovesOnlyOwnDeadLetters(hub, jdbc);
             assertThat(losses).isEmpty();
         }
+    }
+
+    private static void assertDeletionRemovesOnlyOwnDeadLetters(ProcessHubTemplate hub, JdbcTemplate jdbc) {
+        String dead = "select id from PROCESSHUB_MESSAGE where status = 'DEAD'";
+        chat(hub, "deleted").failLater("own");
+        String foreign = hub.send(Chat.class, "deleted", (chat) -> chat.fail("foreign"));
+        await().until(() -> jdbc.queryForList(dead, String.class).size() == 2);
+        get(hub.deleteEntity(Chat.class, "deleted", CallOptions.defaults().withTimeout(TestApplications.LONG)));
+        assertThat(jdbc.queryForList(dead, String.class)).containsExactly(foreign);
     }
 
     private static HubMessage write(String id, String text) {

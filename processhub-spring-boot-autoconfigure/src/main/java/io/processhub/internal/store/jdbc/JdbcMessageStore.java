@@ -236,7 +236,8 @@ final class JdbcMessageStore implements MessageStore {
                 : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?", queue(Status.DEAD),
                         deadLetter.attempts(), text(deadLetter.error()));
         boolean begun = session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table)
-                + " set inbox = null, retry_inbox = null, retry_at = 0, poll_queue = null, ")
+                + " set inbox = null, retry_inbox = ?, retry_at = 0, poll_queue = null, ",
+                message.isNamed() ? text(null) : ownFailures(deadLetter))
             .add(values)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
             .add(andInInbox())) == 1;
@@ -337,7 +338,16 @@ final class JdbcMessageStore implements MessageStore {
                 Sql.escapable(message.context()), message.sentAt(), message.dueAt(), message.status().name(),
                 message.attempts(), text(message.error()), this.hubId, queue(message.status()), message.readyAt(),
                 text(pending ? inbox(message.receiver()) : null), Lane.position(message.readyAt(), message.id()),
-                text(null), 0L, pending ? lane(message) : text(null));
+                ownFailures(message), 0L, pending ? lane(message) : text(null));
+    }
+
+    /**
+     * An entity's failed message to itself stays in the index of failed attempts, where
+     * its deletion finds it. Without a retry time, it holds back no other message.
+     */
+    private Object ownFailures(StoredMessage message) {
+        boolean own = !message.sender().isEmpty() && message.sender().equals(message.call().receiver());
+        return text((own && message.status() != Status.PENDING) ? inbox(message.receiver()) : null);
     }
 
     private static Object lane(StoredMessage message) {
@@ -360,15 +370,18 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     /**
-     * Delete the pending messages that children have sent to themselves.
+     * Delete the pending and failed messages that children have sent to themselves.
      * @param children each child, and its name as a sender
      */
     void deleteOwn(SqlSession session, List<Map.Entry<ChildKey, ChildKey>> children) throws SQLException {
         List<String> slots = new ArrayList<>();
         for (List<Map.Entry<ChildKey, ChildKey>> part : session.split(children, (_) -> 0)) {
-            slots.addAll(session.query(
-                    new Sql("").each(part, "select slot from " + this.table + " where inbox = ? and sender = ?",
-                            " union all ", (child) -> List.of(inbox(child.getKey()), child.getValue().value())),
+            String from = "select slot from " + this.table;
+            slots.addAll(session.query(new Sql("").each(part,
+                    from + " where inbox = ? and sender = ? union all " + from
+                            + " where retry_inbox = ? and retry_at = 0 and sender = ?",
+                    " union all ", (child) -> List.of(inbox(child.getKey()), child.getValue().value(),
+                            inbox(child.getKey()), child.getValue().value())),
                     (row) -> row.getString(1)));
         }
         for (List<String> part : session.split(slots, (_) -> 0)) {
