@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
+import io.processhub.ErasureSelector;
 import io.processhub.HubMessage;
 import io.processhub.MessageSelector;
 import io.processhub.generated.Application.Request;
@@ -117,6 +118,25 @@ enum Feature {
         client.audit().expectWithoutState(work);
         client.retry(Client.run(target::delete));
         assertThat(client.retry((hub, _) -> target.stored(hub).find(target.id()))).isEqualTo("Optional.empty");
+    }),
+
+    /** The audit shows that the entities with similar IDs lose nothing. */
+    ERASURES((client, shared) -> {
+        Work work = client.work();
+        Work delayed = client.work();
+        Target target = shared.sibling("erased-" + work.id());
+        boolean byPrefix = client.random(2) == 0;
+        client.audit().expectWithoutState(work);
+        client.audit().expectCommits(delayed, 0);
+        client.retry((hub, _) -> target.call(hub, work.id()).perform(work));
+        client.retry((hub, _) -> hub.send(target.message(delayed).named("erased").after(Duration.ofDays(1))));
+        client.retry(Client.run((hub) -> hub
+            .erase(byPrefix ? ErasureSelector.ofPrefix(target.type(), target.id())
+                    : ErasureSelector.ofEntity(target.type(), target.id()))
+            .join()));
+        assertThat(client.retry((hub, _) -> target.stored(hub).find(target.id()))).isEqualTo("Optional.empty");
+        client.await("the messages of " + target.id() + " are erased",
+                () -> !client.audit().hasPendingMessages(target.key()));
     }),
 
     /** A state keeps the field of a newer version of the application. */

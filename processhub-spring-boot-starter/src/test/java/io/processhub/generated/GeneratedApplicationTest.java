@@ -41,7 +41,7 @@ class GeneratedApplicationTest {
             Plan.of(3, "KEYS,RUN_METHODS,ALARMS,SCHEDULES,WATCHES,MESSAGES,MESSAGES_OF_CHILDREN,DELAYED_MESSAGES,"
                     + "MESSAGES_DURING_DELETIONS,NAMED_MESSAGES_OF_CHILDREN,PAUSED_MESSAGES,HANGING_MESSAGES,"
                     + "UNKNOWN_FIELDS,INSTANT,NO_TRANSACTION,JDBC,PRESET,OWN_DATA_SOURCE,SHORT_IDLE_TIMEOUT,KILL,DATABASE_CRASH,"
-                    + "MANY_SENDERS,SMALL_SIZES"));
+                    + "ERASURES,MANY_SENDERS,SMALL_SIZES"));
 
     private final AtomicReference<PostgresServer> server = new AtomicReference<>(PostgresServer.startOrSkip());
 

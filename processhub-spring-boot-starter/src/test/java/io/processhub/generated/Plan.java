@@ -87,6 +87,9 @@ record Plan(long seed, List<Enum<?>> choices) {
         if (choices.contains(Event.PREVIOUS_RELEASE) && choices.remove(Feature.OUTLASTING_MESSAGES)) {
             choices.add(Feature.HANGING_MESSAGES);
         }
+        if (choices.contains(Event.PREVIOUS_RELEASE) && choices.remove(Feature.ERASURES)) {
+            choices.add(Feature.DELETIONS);
+        }
         // A fault directly after the receiver's own commit leaves a dead letter.
         if (new Plan(seed, List.copyOf(choices)).isDisruptive() && choices.remove(Feature.POSTPONED_AFTER_COMMITS)) {
             choices.add(Feature.POSTPONED_MESSAGES);
