@@ -1,5 +1,6 @@
 import { deleteEntity, replaceState } from "./actions.js";
 import { read } from "./api.js";
+import { loadProgress, progressCard } from "./child.js";
 import { h } from "./dom.js";
 import { PAGE_SIZE, filterForm, pager } from "./lists.js";
 import { messageRows } from "./messages.js";
@@ -81,18 +82,20 @@ export const entity = {
 
   async load(hub, { type, id }, earlier, summary) {
     const key = `@entity/${type}/${id}`;
-    const [stored, messages, { moves = [] }] = await Promise.all([
+    const [stored, messages, { moves = [] }, progress] = await Promise.all([
       read(hub, "entity", { type, id }).then((found) => ({ found }), (error) => (error.status === 404 ? { missing: true } : Promise.reject(error))),
       loadMessages(hub, key, summary),
       read(hub, "moves", { id: key, limit: 1 }),
+      loadProgress(hub, key),
     ]);
-    return { ...stored, messages, moves };
+    return { ...stored, messages, moves, progress };
   },
 
-  render: (context, { found, missing, messages, moves } = {}) => [
+  render: (context, { found, missing, messages, moves, progress } = {}) => [
     h("a", { class: "back", href: href("entities", { type: context.params.type }) }, "← Entities"),
     h("div", { class: "title" }, heading(h("span", { class: "id" }, context.params.id)),
       found && [status(found), h("div", { class: "buttons" }, replaceState(context, found), deleteEntity(context, found))]),
+    progressCard(progress),
     found && details(found),
     missing && card("missing", "Not found", null, empty("This entity is neither stored nor active.")),
     messages && messagesCard(context, messages),
