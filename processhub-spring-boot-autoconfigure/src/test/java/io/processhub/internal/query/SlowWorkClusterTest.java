@@ -1,0 +1,370 @@
+package io.processhub.internal.query;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+
+import javax.sql.DataSource;
+
+import io.processhub.AlarmListener;
+import io.processhub.CallOptions;
+import io.processhub.ChildContext;
+import io.processhub.ChildProcess;
+import io.processhub.ChildProgress;
+import io.processhub.ChildProgress.Status;
+import io.processhub.ChildSpec;
+import io.processhub.ChildWork;
+import io.processhub.HubEntity;
+import io.processhub.HubMessage;
+import io.processhub.HubProcess;
+import io.processhub.MessageIncidentEvent;
+import io.processhub.ProcessHubTemplate;
+import io.processhub.State;
+import io.processhub.StateWatch;
+import io.processhub.internal.actuate.MessageOperations;
+import io.processhub.internal.actuate.OperatedHub;
+import io.processhub.internal.actuate.ProgressView;
+import io.processhub.internal.actuate.Query;
+import io.processhub.internal.actuate.SanitizedValues;
+import io.processhub.internal.hub.HubParts;
+import io.processhub.support.Counters;
+import io.processhub.support.H2Databases;
+import io.processhub.support.TestApplications;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+import org.springframework.boot.actuate.endpoint.Sanitizer;
+import org.springframework.boot.actuate.endpoint.SanitizingFunction;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.event.EventListener;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Follows and cancels a worker's running methods from a member that only calls. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SlowWorkClusterTest {
+
+    private static final Map<String, ChildWork> running = new ConcurrentHashMap<>();
+
+    private static final Map<String, CompletableFuture<String>> results = new ConcurrentHashMap<>();
+
+    private static final Queue<String> incidents = new ConcurrentLinkedQueue<>();
+
+    private final TestApplications cluster = TestApplications.withPreset(H2Databases.url());
+
+    private ProcessHubTemplate worker;
+
+    private ProcessHubTemplate caller;
+
+    @BeforeAll
+    void start() {
+        String name = "spring.application.name=slow-work";
+        this.worker = this.cluster.startHub(Application.class, name);
+        this.caller = this.cluster.startHub(Counters.Web.class, name, "processhub.cluster.call-only=true");
+        await().until(() -> this.caller.quorum().held());
+    }
+
+    @AfterAll
+    void stop() {
+        results.values().forEach((result) -> result.complete(""));
+        this.cluster.close();
+    }
+
+    private static CompletableFuture<String> result(String step) {
+        return results.computeIfAbsent(step, (_) -> new CompletableFuture<>());
+    }
+
+    private static ChildWork awaitWork(String step) {
+        await().until(() -> running.containsKey(step));
+        return running.get(step);
+    }
+
+    private static HubMessage message(String id, String step) {
+        return HubMessage.toEntity(Task.class, id, (task) -> task.perform(step));
+    }
+
+    private ChildWork sendNamed(String id) {
+        this.caller.send(message(id, id).named("work"));
+        return awaitWork(id);
+    }
+
+    private static Seen watch(ProcessHubTemplate hub, String id) {
+        Seen seen = new Seen();
+        hub.watchProgress(Task.class, id, String.class, seen);
+        await().until(() -> seen.latest != null);
+        return seen;
+    }
+
+    private Optional<String> stored(String id) {
+        return this.worker.entities(Task.class, Note.class).find(id).map(Note::text);
+    }
+
+    private TransactionTemplate transactions() {
+        return new TransactionTemplate(
+                new DataSourceTransactionManager(this.cluster.context(this.caller).getBean(DataSource.class)));
+    }
+
+    private OperatedHub operated() {
+        return OperatedHub.of(this.cluster.context(this.caller).getBean(HubParts.class), null);
+    }
+
+    private static SanitizedValues values(boolean show) {
+        return new SanitizedValues(new Sanitizer(), show);
+    }
+
+    @Test
+    void earlyAndLateWatchersFollowACallUntilItsCommit() {
+        Seen early = watch(this.caller, "call");
+        assertThat(early.latest).isEqualTo("idle");
+        Task task = this.caller.entity(Task.class, "call", CallOptions.defaults().withTimeout(TestApplications.LONG));
+        Thread.startVirtualThread(() -> task.perform("call"));
+        awaitWork("call").publishProgress("half");
+        early.expect(Status.RUNNING, "half");
+        watch(this.worker, "call").expect(Status.RUNNING, "half");
+        watch(this.caller, "call").expect(Status.RUNNING, "half");
+        result("call").complete("done");
+        early.expect(Status.COMPLETED, "half");
+        assertThat(stored("call")).hasValue("done");
+
+        awaitWork("call").publishProgress("too late");
+        assertThat(watch(this.caller, "call").latest).isEqualTo("idle");
+    }
+
+    @Test
+    void workOfAFutureLastsUntilItCompletes() {
+        Seen seen = watch(this.caller, "future");
+        this.caller.entity(Task.class, "future").performLater("future");
+        awaitWork("future").publishProgress("later");
+        seen.expect(Status.RUNNING, "later");
+        result("future").completeExceptionally(new IllegalStateException("expected"));
+        seen.expect(Status.FAILED, "later");
+    }
+
+    @Test
+    void alarmPublishesItsProgress() {
+        Seen seen = watch(this.caller, "alarm");
+        this.caller.entity(Task.class, "alarm").wake();
+        seen.expect(Status.RUNNING, "alarm");
+        result("alarm").complete("done");
+        seen.expect(Status.COMPLETED, "alarm");
+    }
+
+    @Test
+    void runMethodThatIsStoppedIsLost() {
+        Seen seen = new Seen();
+        this.caller.watchProgress("run", String.class, seen);
+        this.worker.startIfAbsent(ChildSpec.of("run", "slow-job", null)).join();
+        seen.expect(Status.RUNNING, "run");
+        this.worker.stopIfPresent("run").join();
+        seen.expect(Status.LOST, "run");
+    }
+
+    @Test
+    void endpointWithholdsAndMasksTheValue() {
+        sendNamed("secret");
+        watch(this.caller, "secret").expect(Status.RUNNING, "secret");
+        Query query = new Query(null, null, null, null, null, "@entity/task/secret", null, null, null, null, null, null,
+                null);
+        SanitizedValues masking = new SanitizedValues(
+                new Sanitizer(List.<SanitizingFunction>of((data) -> data.withValue("masked"))), true);
+        assertThat(Stream.of(values(true), values(false), masking)
+            .map((values) -> ProgressView.of(operated(), query, values).running().getFirst().json())
+            .toList()).containsExactly("\"secret\"", null, "\"masked\"");
+        result("secret").complete("");
+    }
+
+    @Test
+    void canceledMethodThatReturnsStillCommits() {
+        ChildWork work = sendNamed("returns");
+        assertThat(work.isCanceled()).isFalse();
+        this.caller.cancelMessage(Task.class, "returns", "work");
+        await().until(work::isCanceled);
+        result("returns").complete("partial");
+        await().untilAsserted(() -> assertThat(stored("returns")).hasValue("partial"));
+        await().untilAsserted(() -> assertThat(incidents).containsOnlyOnce("CANCELED @entity/task/returns"));
+    }
+
+    @Test
+    void replacementCancelsOnlyItsPredecessor() {
+        ChildWork first = sendNamed("replaced");
+        this.caller.send(message("replaced", "replacement").named("work"));
+        await().until(first::isCanceled);
+        result("replaced").complete("");
+        assertThat(awaitWork("replacement").isCanceled()).isFalse();
+        result("replacement").complete("");
+    }
+
+    @Test
+    void interruptRollsBackWithoutARetryOrACompensation() {
+        Seen seen = watch(this.caller, "interrupted");
+        this.caller.send(message("interrupted", "interrupted").named("work").onFailure(message("refund", "refund")));
+        seen.expect(Status.RUNNING, "interrupted");
+        this.caller.entity(Task.class, "other").cancel("interrupted");
+        seen.expect(Status.CANCELED, "interrupted");
+        assertThat(stored("interrupted")).isEmpty();
+
+        // A retry would hold up this sender's next message.
+        result("afterward").complete("done");
+        this.caller.send(message("interrupted", "afterward"));
+        seen.expect(Status.COMPLETED, "afterward");
+        assertThat(running).doesNotContainKey("refund");
+    }
+
+    @Test
+    void onlyACommittedCancellationTakesEffect() {
+        ChildWork spared = sendNamed("spared");
+        ChildWork canceled = sendNamed("committed");
+        transactions().executeWithoutResult((status) -> {
+            this.caller.cancelMessage(Task.class, "spared", "work", true);
+            status.setRollbackOnly();
+        });
+        transactions().executeWithoutResult((status) -> {
+            Object savepoint = status.createSavepoint();
+            this.caller.cancelMessage(Task.class, "spared", "work", true);
+            status.rollbackToSavepoint(savepoint);
+            this.caller.cancelMessage(Task.class, "committed", "work", true);
+        });
+        await().until(canceled::isCanceled);
+        result("spared").complete("done");
+        await().untilAsserted(() -> assertThat(stored("spared")).hasValue("done"));
+        assertThat(spared.isCanceled()).isFalse();
+    }
+
+    @Test
+    void operatorDiscardsRunningMessages() {
+        String id = this.caller.send(message("single", "single"));
+        this.caller.send(message("grouped", "grouped").named("work").inGroup("tenant"));
+        ChildWork single = awaitWork("single");
+        ChildWork grouped = awaitWork("grouped");
+        new MessageOperations(operated()).discard(id, null);
+        await().until(single::isCanceled);
+        assertThat(grouped.isCanceled()).isFalse();
+        new MessageOperations(operated()).discardPending(null, null, "tenant", null, values(true));
+        await().until(grouped::isCanceled);
+        Stream.of("single", "grouped").forEach((step) -> result(step).complete(""));
+    }
+
+    /** The median allows for a busy machine. */
+    @Test
+    void progressAndACancellationArriveWithinASecond() {
+        List<Duration> times = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            String id = "timed-" + i;
+            Seen seen = watch(this.caller, id);
+            ChildWork work = sendNamed(id);
+            long begin = System.nanoTime();
+            work.publishProgress("now");
+            seen.expect(Status.RUNNING, "now");
+            this.caller.cancelMessage(Task.class, id, "work", true);
+            seen.expect(Status.CANCELED, "now");
+            times.add(Duration.ofNanos(System.nanoTime() - begin));
+        }
+        assertThat(times.stream().sorted().toList().get(2)).isLessThan(Duration.ofSeconds(1));
+    }
+
+    private static final class Seen implements StateWatch.Listener<ChildProgress<String>> {
+
+        private volatile String latest;
+
+        @Override
+        public void onState(Optional<ChildProgress<String>> update) {
+            this.latest = update.map((progress) -> progress.status() + " " + progress.value()).orElse("idle");
+        }
+
+        void expect(Status status, String value) {
+            await().pollInterval(Duration.ofMillis(10))
+                .untilAsserted(() -> assertThat(this.latest).isEqualTo(status + " " + value));
+        }
+
+    }
+
+    public interface Task {
+
+        void perform(String step);
+
+        CompletableFuture<String> performLater(String step);
+
+        void wake();
+
+        void cancel(String id);
+
+    }
+
+    record Note(String text) {
+    }
+
+    @HubEntity("task")
+    record TaskEntity(State<Note> state, ChildContext<Void> child,
+            ProcessHubTemplate hub) implements Task, AlarmListener {
+
+        @Override
+        public void perform(String step) {
+            this.state.set(new Note("begun"));
+            try {
+                this.state.set(new Note(performLater(step).get()));
+            }
+            catch (InterruptedException | ExecutionException ex) {
+                throw new IllegalStateException(ex);
+            }
+        }
+
+        @Override
+        public CompletableFuture<String> performLater(String step) {
+            this.child.currentWork().publishProgress(step);
+            running.put(step, this.child.currentWork());
+            return result(step);
+        }
+
+        @Override
+        public void wake() {
+            this.child.setAlarm(Instant.now());
+        }
+
+        @Override
+        public void onAlarm() {
+            perform("alarm");
+        }
+
+        @Override
+        public void cancel(String id) {
+            this.hub.cancelMessage(Task.class, id, "work", true);
+        }
+
+    }
+
+    @HubProcess("slow-job")
+    static class SlowJob implements ChildProcess<Void> {
+
+        @Override
+        public void run(ChildContext<Void> child) throws InterruptedException {
+            child.currentWork().publishProgress("run");
+            child.sleep(Duration.ofDays(1));
+        }
+
+    }
+
+    @Import({ TaskEntity.class, SlowJob.class })
+    static class Application extends Counters.Worker {
+
+        @EventListener
+        void onIncident(MessageIncidentEvent event) {
+            incidents.add(event.kind() + " " + event.receiver());
+        }
+
+    }
+
+}
