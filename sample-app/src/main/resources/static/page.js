@@ -76,6 +76,11 @@ function create(id) {
   row.acknowledge = button(row.incident, () => send(`${path}/incident/acknowledge`, { method: "POST" }));
   row.acknowledge.textContent = "Acknowledge";
   row.acknowledge.setAttribute("aria-label", `Acknowledge the incident of ${id}`);
+  row.retest = button(row.incident, () => send(`${path}/retest`, { method: row.retesting ? "DELETE" : "POST" }));
+  row.progress = part(row.incident, "progress");
+  row.progress.setAttribute("aria-label", `Retest of ${id}`);
+  row.tally = part(row.incident, "output");
+  showRetest(row, id);
   row.name.textContent = id;
   row.name.title = id;
   return row;
@@ -138,6 +143,15 @@ function showIncident({ monitor, incident }) {
   }
 }
 
+function showRetest(row, id, progress) {
+  const { done = 0, failed = 0, total = 1 } = progress?.value ?? {};
+  row.retesting = progress?.status === "RUNNING";
+  row.retest.textContent = row.retesting ? "Cancel" : "Retest";
+  row.retest.setAttribute("aria-label", row.retesting ? `Cancel the retest of ${id}` : `Retest ${id}`);
+  Object.assign(row.progress, { hidden: !row.retesting, max: total, value: done });
+  row.tally.textContent = progress ? `Retest ${progress.status.toLowerCase()}: ${failed} of ${done} checks failed` : "";
+}
+
 /** Follow the incidents of the monitors on this page. The server sends their current states, and then each change. */
 function watchIncidents(ids) {
   if (watched !== ids.join("\n")) {
@@ -145,6 +159,14 @@ function watchIncidents(ids) {
     stream?.close();
     stream = watched ? new EventSource(`incidents/events?limit=${PAGE}&after=${encodeURIComponent(after)}`) : undefined;
     stream?.addEventListener("message", (event) => showIncident(JSON.parse(event.data)));
+    // A retest may have ended while the page was disconnected. The server reports those that still run.
+    stream?.addEventListener("open", () => rows.forEach((row, id) => row.retesting && showRetest(row, id)));
+    stream?.addEventListener("retest", (event) => {
+      const { monitor, progress } = JSON.parse(event.data);
+      if (rows.has(monitor)) {
+        showRetest(rows.get(monitor), monitor, progress);
+      }
+    });
   }
 }
 

@@ -73,11 +73,16 @@ final class Probe implements AutoCloseable {
      */
     @Nullable CallResult call(ChildContext<UptimeMonitor.Args> child, History history) throws InterruptedException {
         long asked = System.nanoTime();
-        return (child.isActive() && child.role() == Role.ACTIVE) ? call(request(child, asked, history)) : null;
+        return (child.isActive() && child.role() == Role.ACTIVE) ? call(request(child, child.args().url(), asked, history)) : null;
     }
 
-    private HttpRequest request(ChildContext<UptimeMonitor.Args> child, long asked, History history) {
-        return HttpRequest.newBuilder(resolve(child.args().url()))
+    /** Check a URL for a child that is not a monitor. */
+    CallResult callNow(ChildContext<?> child, String url) throws InterruptedException {
+        return call(request(child, url, System.nanoTime(), History.NONE));
+    }
+
+    private HttpRequest request(ChildContext<?> child, String url, long asked, History history) {
+        return HttpRequest.newBuilder(resolve(url))
             .header("User-Agent", "processhub-sample")
             .header("X-ProcessHub-Child", child.key().value().replaceAll("[^\\x20-\\x7e]", "?"))
             .header("X-ProcessHub-Member", child.member().value())

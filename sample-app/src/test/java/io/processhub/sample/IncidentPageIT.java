@@ -78,6 +78,32 @@ class IncidentPageIT {
         }
     }
 
+    @Test
+    void retestShowsItsProgressAndCanBeCanceled(@TempDir Path data) throws Exception {
+        try (Chromium browser = Chromium.start();
+                Target target = new Target();
+                SampleCluster cluster = new SampleCluster("retest", "--sample.directory=" + data)) {
+            Api api = cluster.start(1).getFirst().api();
+            api.postJson("{\"id\":\"shop\",\"interval\":\"1s\",\"url\":\"" + target.url("/503") + "\"}");
+            BrowserPage page = browser.page();
+            page.open(api.base() + "/");
+            page.awaitText(TEXT, "Incident open");
+            page.activate("Retest shop");
+            await().until(() -> page.evaluate("document.querySelector('.incident progress').value").asInt() >= 2);
+
+            page.open(api.base() + "/actuator/processhub/dashboard#/entity?type=retest&id=shop");
+            page.awaitText("#progress", "The value is hidden");
+
+            page.open(api.base() + "/");
+            page.awaitText(".incident output", "Retest running");
+            page.activate("Cancel the retest of shop");
+            page.awaitText(".incident output", "Retest canceled");
+            page.resize(400, 800);
+            assertThat(page.fitsItsWidth()).isTrue();
+            assertThat(page.problems()).isEmpty();
+        }
+    }
+
     private static List<Integer> seen(BrowserPage page) {
         return page.evaluate("seen").valueStream().map(JsonNode::asInt).toList();
     }

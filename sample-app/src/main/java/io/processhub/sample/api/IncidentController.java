@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.processhub.ChildProgress;
 import io.processhub.MessagePause;
 import io.processhub.StateWatch;
 import io.processhub.sample.incident.Incident;
 import io.processhub.sample.incident.IncidentHistory;
 import io.processhub.sample.incident.Incidents;
+import io.processhub.sample.incident.RetestApi;
 import io.processhub.sample.input.InvalidInputException;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -44,6 +47,9 @@ final class IncidentController {
     }
 
     record Update(String monitor, @Nullable Incident incident) {
+    }
+
+    record RetestUpdate(String monitor, ChildProgress<RetestApi.Tally> progress) {
     }
 
     IncidentController(Monitors monitors, @Nullable Incidents incidents) {
@@ -78,6 +84,18 @@ final class IncidentController {
         return incidents().snooze(id, Duration.ofMinutes(minutes));
     }
 
+    @PostMapping("/monitors/{id}/retest")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void retest(@PathVariable String id) {
+        incidents().retest(id, this.monitors.urlOf(id));
+    }
+
+    @DeleteMapping("/monitors/{id}/retest")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    void cancelRetest(@PathVariable String id) {
+        incidents().cancelRetest(Monitors.checked(id));
+    }
+
     /**
      * Stream the incidents of one page of monitors. They share a stream, because browsers
      * allow few connections.
@@ -94,6 +112,12 @@ final class IncidentController {
             StateWatch watch = incidents().watch(monitor.id(),
                     (incident) -> stream.send(new Update(monitor.id(), incident.orElse(null))));
             stream.onCompletion(watch::close);
+            StateWatch retest = incidents().watchRetest(monitor.id(), (progress) -> {
+                if (progress.isPresent()) {
+                    stream.send(SseEmitter.event().name("retest").data(new RetestUpdate(monitor.id(), progress.get())));
+                }
+            });
+            stream.onCompletion(retest::close);
         }
         this.streams.add(stream);
         stream.onCompletion(() -> this.streams.remove(stream));

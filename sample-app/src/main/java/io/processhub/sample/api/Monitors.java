@@ -97,6 +97,10 @@ final class Monitors {
         return MonitorReport.of(MonitorRow.of(row), found);
     }
 
+    String urlOf(String id) {
+        return MonitorRow.of(require(id)).url();
+    }
+
     private ChildRecord require(String id) {
         return this.hub.find(checked(id))
             .filter(UptimeMonitor::isMonitor)

@@ -16,6 +16,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 @Target(ElementType.TYPE)
 @ConditionalOnProperty(name = "processhub.durability.store", havingValue = "jdbc")
 @ConditionalOnExpression("'${processhub.redundancy.strategy}'.equalsIgnoreCase('singularity')")
-@interface ConditionalOnIncidents {
+public @interface ConditionalOnIncidents {
 
 }

@@ -8,6 +8,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 import io.processhub.ChildKey;
+import io.processhub.ChildProgress;
+import io.processhub.HubMessage;
 import io.processhub.MessagePause;
 import io.processhub.MessageSelector;
 import io.processhub.ProcessHubTemplate;
@@ -22,6 +24,8 @@ import org.springframework.stereotype.Service;
 public final class Incidents {
 
     private static final int MAX_ID_LENGTH = ChildKey.MAX_LENGTH - "@entity/incident/".length();
+
+    private static final String RETEST = "retest";
 
     private final ProcessHubTemplate hub;
 
@@ -53,6 +57,19 @@ public final class Incidents {
 
     public StateWatch watch(String monitor, StateWatch.Listener<Incident> listener) {
         return this.hub.entities(IncidentApi.class, Incident.class).watch(idOf(monitor), listener);
+    }
+
+    /** Start a retest, which replaces one that is running. */
+    public void retest(String monitor, String url) {
+        this.hub.send(HubMessage.toEntity(RetestApi.class, idOf(monitor), (entity) -> entity.retest(url)).named(RETEST));
+    }
+
+    public void cancelRetest(String monitor) {
+        this.hub.cancelMessage(RetestApi.class, idOf(monitor), RETEST, true);
+    }
+
+    public StateWatch watchRetest(String monitor, StateWatch.Listener<ChildProgress<RetestApi.Tally>> listener) {
+        return this.hub.watchProgress(RetestApi.class, idOf(monitor), RetestApi.Tally.class, listener);
     }
 
     /** Return the latest events, newest first. */

@@ -1,0 +1,36 @@
+package io.processhub.sample;
+
+import java.time.Duration;
+
+import io.processhub.ChildContext;
+import io.processhub.ChildWork;
+import io.processhub.HubEntity;
+import io.processhub.sample.incident.ConditionalOnIncidents;
+import io.processhub.sample.incident.RetestApi;
+
+/**
+ * Slow work that a user follows and can cancel. It is an entity of its own, so that the
+ * incident can be acknowledged meanwhile.
+ */
+@HubEntity(value = "retest", idleTimeout = "1m")
+@ConditionalOnIncidents
+record RetestEntity(ChildContext<Void> child, Probe probe) implements RetestApi {
+
+    private static final int CHECKS = 20;
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    @Override
+    public void retest(String url) throws InterruptedException {
+        ChildWork work = this.child.currentWork();
+        work.publishProgress(new RetestApi.Tally(0, 0, CHECKS));
+        int failed = 0;
+        // The Cancel button interrupts this method, but a replacement does not.
+        for (int done = 1; done <= CHECKS && !work.isCanceled(); done++) {
+            failed += this.probe.callNow(this.child, url).isUp() ? 0 : 1;
+            work.publishProgress(new RetestApi.Tally(done, failed, CHECKS));
+            Thread.sleep(PAUSE);
+        }
+    }
+
+}
