@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
+import io.processhub.ChildWork;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
 import io.processhub.HubProcess;
@@ -273,6 +274,41 @@ final class Children {
         public void outlast(Work work, Outlasting way) {
             this.worker.perform(work, "outlasting", () -> this.state.set(this.state.orElse(History.NONE).with(work)));
             way.awaitInterrupt();
+        }
+
+    }
+
+    public interface StreamingApi {
+
+        void stream(Work work, boolean interrupted);
+
+    }
+
+    /** Publishes the ID of its work until it is canceled, and then commits or throws. */
+    @HubEntity(value = "streaming", idleTimeout = "${test.idle-timeout}")
+    static class Streaming implements StreamingApi {
+
+        private final Parts parts;
+
+        Streaming(State<History> state, ChildContext<Void> child, ProcessHubTemplate hub, Worker worker) {
+            this.parts = new Parts(state, child, hub, worker);
+        }
+
+        @Override
+        @Transactional
+        public void stream(Work work, boolean interrupted) {
+            ChildWork current = this.parts.child().currentWork();
+            State<History> state = this.parts.state();
+            Runnable change = () -> state.set(state.orElse(History.NONE).with(work));
+            if (interrupted) {
+                change.run();
+            }
+            this.parts.worker().journal().add(Kind.POSTPONED, work.id(), "waits for its cancellation");
+            while (interrupted || !current.isCanceled()) {
+                current.publishProgress(work.id());
+                Worker.waitIf(true, Duration.ofMillis(20));
+            }
+            this.parts.worker().perform(work, "streaming", change);
         }
 
     }

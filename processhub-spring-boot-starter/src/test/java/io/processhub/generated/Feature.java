@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.processhub.ChildSpec;
@@ -332,6 +333,47 @@ enum Feature {
                     (receiver) -> receiver.outlast(work, way)));
         }
         works.forEach((work) -> client.awaitCommit(work, Instant.EPOCH));
+    }),
+
+    /** A watcher follows a message that runs until it is canceled or interrupted. */
+    CANCELED_RUNNING_MESSAGES((client, target) -> {
+        Work work = new Work(client.work().id() + "streaming", target.access(), Behavior.INSTANT, 0);
+        // A fault can lose the request for an interrupt, or the canceled attempt.
+        boolean faultless = !client.plan().isDisruptive();
+        boolean interrupt = faultless && client.rounds() % 2 == 0;
+        String end = (interrupt ? "CANCELED " : "COMPLETED ") + work.id();
+        client.audit().add(work);
+        client.onLastingMember((hub, member) -> {
+            member.watches.put(work.id(),
+                    hub.watchProgress(Children.StreamingApi.class, target.id(), String.class,
+                            (update) -> update.ifPresent((progress) -> member.journal.add(Kind.WATCHED, work.id(),
+                                    progress.status() + " " + progress.value()))));
+            return "";
+        });
+        Supplier<List<String>> seen = () -> client.journal()
+            .find(Kind.WATCHED, work.id())
+            .stream()
+            .map(Journal.Entry::detail)
+            .toList();
+        try {
+            client.request((hub, _) -> hub.send(HubMessage
+                .toEntity(Children.StreamingApi.class, target.id(), (receiver) -> receiver.stream(work, interrupt))
+                .named("stream")));
+            client.await(work + " shows its progress", () -> seen.get().contains("RUNNING " + work.id()));
+        }
+        finally {
+            client.retry(Client
+                .run((hub) -> hub.cancelMessage(Children.StreamingApi.class, target.id(), "stream", interrupt)));
+        }
+        client.await("the watcher learns the end of " + work,
+                () -> faultless ? seen.get().contains(end) : !seen.get().getLast().startsWith("RUNNING"));
+        if (faultless) {
+            client.audit().expectCommits(work, interrupt ? 0 : 1);
+        }
+        client.onLastingMember((_, member) -> {
+            member.watches.remove(work.id()).close();
+            return "";
+        });
     }),
 
     /** The sender's next message waits for one that is postponed after a commit. */
