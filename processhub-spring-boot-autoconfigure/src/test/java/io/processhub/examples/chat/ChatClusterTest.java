@@ -10,6 +10,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
+import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
 import io.processhub.test.ChildTestKit;
 import io.processhub.test.ClusterTestKit;
@@ -47,7 +48,7 @@ class ChatClusterTest {
         try (ClusterTestKit cluster = TestApplications.kit(Application.class)
             .properties("spring.main.web-application-type=servlet", "server.port=0", "server.address=127.0.0.1",
                     "server.shutdown=immediate", "spring.mvc.async.request-timeout=10m",
-                    "processhub.durability.store=jdbc")
+                    "processhub.durability.store=jdbc", "test.database=" + H2Databases.url())
             .start(2)) {
             post(cluster.members().getFirst(), "?question=why");
             BlockingQueue<String> first = nextRequest();
@@ -119,7 +120,7 @@ class ChatClusterTest {
 
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
-    @Import({ Chat.class, ChatController.class })
+    @Import({ Chat.class, ChatController.class, TestApplications.Database.class })
     static class Application {
 
         @Bean
