@@ -37,6 +37,9 @@ public interface ErasureHost {
     /** End the instances of entities, interrupting them after their grace period. */
     void passivate(List<ChildKey> entities);
 
+    /** Let running methods find out whether their messages have been withdrawn. */
+    void announceWithdrawals();
+
     SharedTexts texts();
 
 }

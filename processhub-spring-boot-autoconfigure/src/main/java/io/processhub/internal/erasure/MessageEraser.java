@@ -118,6 +118,9 @@ final class MessageEraser {
             }
         }
         this.store.withdraw(withdrawn);
+        if (!withdrawn.isEmpty()) {
+            this.host.announceWithdrawals();
+        }
         int count = this.store.deleteMessages(deleted) + this.store.removeCompensations(compensating);
         // The running copy of a started message is counted instead.
         this.messages += (section != Section.STARTED) ? count : 0;

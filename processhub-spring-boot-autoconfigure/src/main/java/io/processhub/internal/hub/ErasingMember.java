@@ -15,6 +15,7 @@ import io.processhub.Claim;
 import io.processhub.internal.erasure.ErasureHost;
 import io.processhub.internal.mailbox.HubCommand;
 import io.processhub.internal.protocol.EntityMessage;
+import io.processhub.internal.protocol.Withdrawal;
 import io.processhub.internal.runtime.SharedTexts;
 import io.processhub.internal.runtime.WorkKind;
 import io.processhub.internal.type.ChildTypes;
@@ -86,6 +87,11 @@ record ErasingMember(HubRun run, ChildTypes types, SharedTexts texts) implements
     public void passivate(List<ChildKey> entities) {
         // The next pass finds an entity that has not ended.
         this.run.hosting().entityRequests().stop(entities).join();
+    }
+
+    @Override
+    public void announceWithdrawals() {
+        this.run.hosting().delivery().cancellations().announce(Withdrawal.ANY);
     }
 
 }
