@@ -400,9 +400,10 @@ public interface HubCallOperations {
     }
 
     /**
-     * {@linkplain #cancelMessage(Class, String, String) Cancel} an entity's named message,
-     * and optionally interrupt its method if that is running. The method can also
-     * {@linkplain ChildWork#isCanceled() check for the cancellation} without an interrupt.
+     * {@linkplain #cancelMessage(Class, String, String) Cancel} an entity's named
+     * message, and optionally interrupt its method if that is running. The method can
+     * also {@linkplain ChildWork#isCanceled() check for the cancellation} without an
+     * interrupt.
      * <p>
      * The interrupt follows the commit of the cancellation. Like that of a timeout, it
      * never disturbs the method's commit, and a method that returns nevertheless takes

@@ -5,8 +5,8 @@ package io.processhub;
  * attempt to deliver it. It is published asynchronously on the member where that
  * happened. It is not a {@link ProcessHubEvent}, so hooks do not receive it.
  * <p>
- * The event is not stored, and a crash can lose it. Use {@link HubMessage#onFailure} for a
- * reaction that must take place.
+ * The event is not stored, and a crash can lose it. Use {@link HubMessage#onFailure} for
+ * a reaction that must take place.
  *
  * @param kind what has happened
  * @param messageId the ID of the message
@@ -37,7 +37,9 @@ public record MessageIncidentEvent(Kind kind, String messageId, ChildKey receive
         /** An operator has discarded the message. */
         DISCARDED,
 
-        /** The message was canceled, replaced or discarded while its method was running. */
+        /**
+         * The message was canceled, replaced or discarded while its method was running.
+         */
         CANCELED
 
     }

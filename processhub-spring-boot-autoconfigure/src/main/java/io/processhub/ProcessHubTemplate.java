@@ -271,8 +271,7 @@ public class ProcessHubTemplate implements ProcessHubOperations {
     }
 
     @Override
-    public <P> StateWatch watchProgress(String id, Class<P> valueType,
-            StateWatch.Listener<ChildProgress<P>> listener) {
+    public <P> StateWatch watchProgress(String id, Class<P> valueType, StateWatch.Listener<ChildProgress<P>> listener) {
         return this.hub.calls().watchProgress(null, id, valueType, listener);
     }
 

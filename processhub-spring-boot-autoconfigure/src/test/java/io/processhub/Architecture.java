@@ -114,8 +114,8 @@ final class Architecture {
                 List.of("", "protocol", "runtime", "store", "json", "type", "state", "mailbox", "entity", "message"));
         table.put("hub",
                 with(DECISIONS, "", "protocol", "registry", "coordination", "runtime", "store", "json", "type", "state",
-                        "event", "monitor", "transaction", "mailbox", "entity", "message", "message.limit", "query", "child", "range",
-                        "call", "source", "progress", "erasure"));
+                        "event", "monitor", "transaction", "mailbox", "entity", "message", "message.limit", "query",
+                        "child", "range", "call", "source", "progress", "erasure"));
         table.put("hazelcast.wire", List.of("", "protocol", "runtime", "store"));
         table.put("hazelcast.tls", List.of("", "runtime"));
         table.put("hazelcast.bridge", List.of("", "protocol", "runtime", "store", "hazelcast.wire", "hazelcast.tls"));
@@ -178,8 +178,8 @@ final class Architecture {
     /** Classes that must not use frameworks, threads, clocks or randomness. */
     private static DescribedPredicate<JavaClass> pure() {
         return in(with(DECISIONS, "", "protocol", "quorum", "registry", "coordination"))
-            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, MessageWait.class, AdmissionPolicy.class,
-                    HostedRange.class, RangeRules.class))
+            .or(belongToAnyOf(CallTransaction.class, StateJournal.class, DeliveryRules.class, MessageWait.class,
+                    AdmissionPolicy.class, HostedRange.class, RangeRules.class))
             .and(not(belongToAnyOf(HubProcess.class, HubEntity.class)))
             .as("pure classes");
     }
@@ -331,8 +331,8 @@ final class Architecture {
      */
     static ArchRule applicationCodeRunsOnIsolatedThreads() {
         return noClasses()
-            .that(in(List.of("child", "mailbox", "handover", "transaction", "entity", "message", "message.limit", "call", "event",
-                    "source", "state", "store", "type", "hub")))
+            .that(in(List.of("child", "mailbox", "handover", "transaction", "entity", "message", "message.limit",
+                    "call", "event", "source", "state", "store", "type", "hub")))
             .should()
             .accessTargetWhere(JavaAccess.Predicates.target(
                     describe("a factory method of Thread", (target) -> target.getOwner().isEquivalentTo(Thread.class)

@@ -131,10 +131,11 @@ enum Feature {
         client.audit().expectCommits(delayed, 0);
         client.retry((hub, _) -> target.call(hub, work.id()).perform(work));
         client.retry((hub, _) -> hub.send(target.message(delayed).named("erased").after(Duration.ofDays(1))));
-        client.retry(Client.run((hub) -> hub
-            .erase(byPrefix ? ErasureSelector.ofPrefix(target.type(), target.id())
-                    : ErasureSelector.ofEntity(target.type(), target.id()))
-            .join()));
+        client.retry(Client.run(
+                (hub) -> hub
+                    .erase(byPrefix ? ErasureSelector.ofPrefix(target.type(), target.id())
+                            : ErasureSelector.ofEntity(target.type(), target.id()))
+                    .join()));
         assertThat(client.retry((hub, _) -> target.stored(hub).find(target.id()))).isEqualTo("Optional.empty");
         client.await("the messages of " + target.id() + " are erased",
                 () -> !client.audit().hasPendingMessages(target.key()));

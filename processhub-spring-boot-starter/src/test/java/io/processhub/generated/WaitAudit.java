@@ -88,7 +88,8 @@ final class WaitAudit {
                 assertThat(ranThroughout(seen)).as("%s was running", seen).isFalse();
             }
             long lasted = seen.from()
-                    - unchangedSince.merge(seen.id(), seen, (old, next) -> (old.cause() == next.cause()) ? old : next).to();
+                    - unchangedSince.merge(seen.id(), seen, (old, next) -> (old.cause() == next.cause()) ? old : next)
+                        .to();
             if (seen.cause() == Cause.READY && this.plan.all(Crowd.class).isEmpty()) {
                 assertThat(lasted).as("the unexplained wait of %s", seen).isLessThan(bound.toMillis());
             }
@@ -117,16 +118,20 @@ final class WaitAudit {
     private boolean isTrue(Observation seen) {
         return switch (seen.cause()) {
             // The method may still be waiting for a connection.
-            case RUNNING -> Math.min(first(Kind.BEGAN, seen.work()), first(Kind.POSTPONED, seen.work())) < Long.MAX_VALUE;
+            case RUNNING ->
+                Math.min(first(Kind.BEGAN, seen.work()), first(Kind.POSTPONED, seen.work())) < Long.MAX_VALUE;
             case RETRY -> Math.min(first(Kind.THREW, seen.work()), first(Kind.POSTPONED, seen.work())) <= seen.to();
             case POSTPONEMENT -> first(Kind.POSTPONED, seen.work()) <= seen.to();
             case PAUSE -> (seen.pausedGroup() == null || seen.pausedGroup().equals(seen.group()))
                     && (this.plan.has(Feature.PAUSED_MESSAGES) || !this.plan.all(Crowd.class).isEmpty()
-                            || this.journal.find(Kind.POSTPONED).stream().anyMatch((entry) -> entry.time().toEpochMilli() <= seen.to()));
+                            || this.journal.find(Kind.POSTPONED)
+                                .stream()
+                                .anyMatch((entry) -> entry.time().toEpochMilli() <= seen.to()));
             case EARLIER_MESSAGE -> this.observations.stream()
                 .filter((other) -> other.id().equals(seen.blockedBy()))
                 .allMatch((other) -> other.receiver().equals(seen.receiver()) && precedes(other.work(), seen.work()));
-            // The journal has neither the calls that keep an entity busy nor the hub's own.
+            // The journal has neither the calls that keep an entity busy nor the hub's
+            // own.
             case RECEIVER -> this.observations.stream()
                 .filter((other) -> other.id().equals(seen.blockedBy()))
                 .allMatch((other) -> other.receiver().equals(seen.receiver()) && !other.id().equals(seen.id()));

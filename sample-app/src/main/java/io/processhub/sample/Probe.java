@@ -73,7 +73,8 @@ final class Probe implements AutoCloseable {
      */
     @Nullable CallResult call(ChildContext<UptimeMonitor.Args> child, History history) throws InterruptedException {
         long asked = System.nanoTime();
-        return (child.isActive() && child.role() == Role.ACTIVE) ? call(request(child, child.args().url(), asked, history)) : null;
+        return (child.isActive() && child.role() == Role.ACTIVE)
+                ? call(request(child, child.args().url(), asked, history)) : null;
     }
 
     /** Check a URL for a child that is not a monitor. */

@@ -17,7 +17,8 @@ public final class DashboardHints implements RuntimeHintsRegistrar {
             .registerTypeIfPresent(classLoader, CsrfTokens.SERVLET, MemberCategory.INVOKE_PUBLIC_METHODS)
             .registerTypeIfPresent(classLoader, CsrfTokens.REACTIVE, MemberCategory.INVOKE_PUBLIC_METHODS);
         new BindingReflectionHintsRegistrar().registerReflectionHints(hints.reflection(), Dashboard.Session.class,
-                HubSummary.class, StateView.class, ProgressView.class, EntityView.Page.class, MessageOperations.Page.class);
+                HubSummary.class, StateView.class, ProgressView.class, EntityView.Page.class,
+                MessageOperations.Page.class);
     }
 
 }

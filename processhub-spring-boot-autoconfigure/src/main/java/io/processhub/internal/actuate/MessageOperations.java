@@ -59,7 +59,8 @@ public record MessageOperations(OperatedHub hub) {
      * find it
      * @param args the sanitized arguments as JSON text, if they can be shown
      * @param compensation whether the message has an {@code onFailure} message
-     * @param errorSummary the error without the application's values, which is never masked
+     * @param errorSummary the error without the application's values, which is never
+     * masked
      * @param cause what the message is waiting for; {@link MessageWait} describes the
      * remaining components
      */
@@ -77,8 +78,8 @@ public record MessageOperations(OperatedHub hub) {
                     message.sender(), call.receiver(), call.method(), shown.status(), shown.text(),
                     message.compensation() != null, Instant.ofEpochMilli(message.sentAt()),
                     Instant.ofEpochMilli(message.readyAt()), message.attempts(), shown.error(message.error(), values),
-                    MessageEncoder.groupOf(message), MessageEncoder.priorityOf(message), summaryOf(message), waiting.cause(),
-                    waiting.nextAttemptAt(), waiting.blockedBy(),
+                    MessageEncoder.groupOf(message), MessageEncoder.priorityOf(message), summaryOf(message),
+                    waiting.cause(), waiting.nextAttemptAt(), waiting.blockedBy(),
                     (pause != null) ? MessagePauseOperations.rowOf(pause) : null, waiting.limit());
         }
 
@@ -102,8 +103,10 @@ public record MessageOperations(OperatedHub hub) {
         Predicate<StoredMessage> filter = selected(query.type(), null, query.group())
             .and(matching(query.search(), values));
         MessageStore.Page page = guarded(() -> (query.id() != null)
-                ? new MessageStore.Page(store().listTo(query.key(), status, query.pageSize()).stream().filter(filter).toList(), null)
-                : store().list(status, query.afterOrFirst().isEmpty() ? null : query.after(), query.pageSize(), filter));
+                ? new MessageStore.Page(
+                        store().listTo(query.key(), status, query.pageSize()).stream().filter(filter).toList(), null)
+                : store().list(status, query.afterOrFirst().isEmpty() ? null : query.after(), query.pageSize(),
+                        filter));
         List<MessageWait> waits = guarded(() -> this.hub.hub().messages().inspector().explain(page.messages()));
         return new Page(IntStream.range(0, waits.size())
             .mapToObj((i) -> Row.of(page.messages().get(i), waits.get(i), values))
@@ -223,8 +226,9 @@ public record MessageOperations(OperatedHub hub) {
         List<String> words = List.of(search.strip().toLowerCase(Locale.ROOT).split("\\s+"));
         return (message) -> {
             String error = argsOf(message, values).error(message.error(), values);
-            String text = String.join(" ", message.call().receiver(), message.call().method(),
-                    Objects.toString(error, ""), Objects.toString(summaryOf(message), ""))
+            String text = String
+                .join(" ", message.call().receiver(), message.call().method(), Objects.toString(error, ""),
+                        Objects.toString(summaryOf(message), ""))
                 .toLowerCase(Locale.ROOT);
             return words.stream().allMatch(text::contains);
         };

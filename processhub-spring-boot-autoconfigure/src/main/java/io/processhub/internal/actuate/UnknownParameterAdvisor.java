@@ -25,8 +25,8 @@ public record UnknownParameterAdvisor(Supplier<Dashboard> dashboard) implements 
     /** The accepted parameters, by the last segment of the request path. */
     private static final Map<String, Set<String>> BY_PATH = Map.ofEntries(Map.entry("members", Set.of()),
             Map.entry("ring", Set.of()), Map.entry("summary", Set.of()), Map.entry("state", Set.of("id")),
-            Map.entry("progress", Set.of("id", "limit")),
-            Map.entry("schedules", Set.of()), Map.entry("trigger", Set.of("id")), Map.entry("child", Set.of("id")),
+            Map.entry("progress", Set.of("id", "limit")), Map.entry("schedules", Set.of()),
+            Map.entry("trigger", Set.of("id")), Map.entry("child", Set.of("id")),
             Map.entry("children", Set.of("tag", "type", "search", "member", "state", "limit", "after")),
             Map.entry("ended", Set.of("id")), Map.entry("pause", Set.of("id", "tag", "type")),
             Map.entry("resume", Set.of("id", "tag", "type")), Map.entry("moves", Set.of("id", "member", "limit")),

@@ -69,8 +69,8 @@ public enum Step {
 
     /**
      * Interrupts code that exceeds its configured timeout, or whose message is canceled
-     * with an interrupt. The commit step is exempt, and
-     * {@code InterruptGuard} protects the end of a Spring transaction.
+     * with an interrupt. The commit step is exempt, and {@code InterruptGuard} protects
+     * the end of a Spring transaction.
      */
     TIMEOUT((execution) -> execution.onExit(execution.interruptAfter(execution.timeout())::close)),
 

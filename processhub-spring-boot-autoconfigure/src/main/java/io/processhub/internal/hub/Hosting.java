@@ -83,7 +83,8 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 new MessageIncidents(setup.listener()::messageIncident));
         this.sender = new MessageSender(setup.hubId(), this.delivery, setup.states(), setup.types().json(),
                 setup.observer());
-        this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(), locator::isClaimed);
+        this.threads = new ChildThreads(createHost(monitor, calling.progress()), member.scheduler(),
+                locator::isClaimed);
         this.drain = new Drain(setup.hubId(), member.id(), member.view().records(), this.threads, this.runningWork,
                 setup.cluster(), this::isQuiet);
         this.entityRequests = createEntityRequests(calling.starts());
@@ -101,7 +102,8 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 new ChildHost.HubContext(this.setup.hubId(), this.member.view().ownership().redundancy(),
                         this.setup.observer(), new ShutdownFlag()),
                 new ChildHost.Outputs(this.incoming::returnCalls,
-                        new StateOffers(this::mayBeMerging, this.calls::merge), this.setup.listener(), this.delivery::deliver, progress),
+                        new StateOffers(this::mayBeMerging, this.calls::merge), this.setup.listener(),
+                        this.delivery::deliver, progress),
                 new ChildHost.Supervisor(this::onChildInput, this.member.lease(), Deletions.NONE,
                         this.runningWork::track));
     }

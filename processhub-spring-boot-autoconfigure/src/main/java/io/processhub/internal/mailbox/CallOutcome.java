@@ -101,8 +101,9 @@ record CallOutcome(UnitOfWork unit, ReplyGate gate, String method, ChildMethods.
         this.gate.release(new CallResult.Shared(null), this.unit::postpone);
         // A callback may have thrown the exception after the method's own commit.
         return (this.unit.transaction().progress() == CallTransaction.Progress.COMPLETE)
-                ? new MessageAttempt.Outcome(MessageAttempt.Verdict.DONE, "") : new MessageAttempt.Outcome(
-                        MessageAttempt.Verdict.POSTPONED, String.valueOf(postponement.getMessage()), postponement, null);
+                ? new MessageAttempt.Outcome(MessageAttempt.Verdict.DONE, "")
+                : new MessageAttempt.Outcome(MessageAttempt.Verdict.POSTPONED,
+                        String.valueOf(postponement.getMessage()), postponement, null);
     }
 
     CallResult failed(CallResult.Failed result) {

@@ -178,7 +178,8 @@ public final class Callee {
         }
     }
 
-    private void sendReply(RunningWork.Piece token, CallOutcome outcome, @Nullable Object reply, @Nullable Throwable failure) {
+    private void sendReply(RunningWork.Piece token, CallOutcome outcome, @Nullable Object reply,
+            @Nullable Throwable failure) {
         Throwable cause = (failure instanceof CompletionException && failure.getCause() != null) ? failure.getCause()
                 : failure;
         if (cause != null) {

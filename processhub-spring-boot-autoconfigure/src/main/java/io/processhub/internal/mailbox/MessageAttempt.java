@@ -26,9 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param summary what the hub can say about a failure, once there is one
  */
 public record MessageAttempt(StoredMessage message, IncomingArguments args, Map<String, String> context,
-        MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout,
-        CompletableFuture<Outcome> outcome, AtomicReference<@Nullable FailureSummary> summary,
-        Cancellation cancellation) implements Invocation {
+        MessageOutbox outbox, BooleanSupplier pending, @Nullable Duration timeout, CompletableFuture<Outcome> outcome,
+        AtomicReference<@Nullable FailureSummary> summary, Cancellation cancellation) implements Invocation {
 
     /**
      * The context entry of a compensation that describes why the original message failed.

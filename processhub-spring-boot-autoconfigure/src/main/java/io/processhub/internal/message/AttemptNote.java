@@ -23,7 +23,8 @@ public record AttemptNote(Cause cause, String text) {
     static AttemptNote of(Outcome outcome) {
         AttemptNote general = switch (outcome.verdict()) {
             case POSTPONED -> new AttemptNote(Cause.POSTPONEMENT, "The receiver has postponed the message");
-            case UNSUPPORTED -> new AttemptNote(Cause.RELEASE, "This version of the receiver cannot execute the message");
+            case UNSUPPORTED ->
+                new AttemptNote(Cause.RELEASE, "This version of the receiver cannot execute the message");
             case NO_RECEIVER -> new AttemptNote(Cause.RECEIVER, "The receiver does not exist or cannot be activated");
             case ABANDONED -> new AttemptNote(Cause.ENDED, "The method has committed a part of its work");
             case DONE, INTERRUPTED, FAILED, REFUSED -> new AttemptNote(Cause.RETRY, "The attempt failed");

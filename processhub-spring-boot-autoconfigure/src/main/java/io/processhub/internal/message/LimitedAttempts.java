@@ -42,7 +42,8 @@ final class LimitedAttempts implements TurnExecutor {
 
     private final ReceiverQueue queue;
 
-    LimitedAttempts(Receivers receivers, Inboxes inboxes, MessageAttempts attempts, MessageLimits limits, ReceiverQueue queue) {
+    LimitedAttempts(Receivers receivers, Inboxes inboxes, MessageAttempts attempts, MessageLimits limits,
+            ReceiverQueue queue) {
         this.receivers = receivers;
         this.inboxes = inboxes;
         this.attempts = attempts;
@@ -70,8 +71,7 @@ final class LimitedAttempts implements TurnExecutor {
     private TurnState attempt(ChildKey receiver, Lane lane, TurnPermits permits) {
         String type = this.receivers.locator().typeOf(receiver);
         Limit limit = this.limits.of(type);
-        if (limit == null || !this.receivers.isLocal(receiver)
-                || this.inboxes.pauses().holds(new Flow(type, lane))) {
+        if (limit == null || !this.receivers.isLocal(receiver) || this.inboxes.pauses().holds(new Flow(type, lane))) {
             return TurnState.LATER;
         }
         if (this.receivers.locator().hasUndefinedType(receiver)

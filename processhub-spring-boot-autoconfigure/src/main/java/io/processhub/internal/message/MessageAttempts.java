@@ -235,14 +235,16 @@ final class MessageAttempts {
         }
         log.debug("Gave up message {} to child {}: {}", message.id(), message.receiver(), cause);
         this.incidents.attemptEnded(
-                compensated ? MessageIncidentEvent.Kind.COMPENSATED : MessageIncidentEvent.Kind.DEAD_LETTER, message, cause);
+                compensated ? MessageIncidentEvent.Kind.COMPENSATED : MessageIncidentEvent.Kind.DEAD_LETTER, message,
+                cause);
     }
 
     private boolean retry(StoredMessage message, Duration delay, int attempts, Outcome outcome) {
         // After a timeout, the message would be repeated at once, and not be counted.
         return this.retryWrites.run(() -> {
             long time = now() + delay.toMillis();
-            this.inboxes.store().retryAt(AttemptNote.of(outcome).addTo(message, outcome.cause()), time, attempts, outcome.cause());
+            this.inboxes.store()
+                .retryAt(AttemptNote.of(outcome).addTo(message, outcome.cause()), time, attempts, outcome.cause());
             this.commits.rescheduled(message, time);
             return false;
         });

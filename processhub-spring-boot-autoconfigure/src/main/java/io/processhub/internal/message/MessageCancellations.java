@@ -125,8 +125,7 @@ public final class MessageCancellations {
         this.running.put(slot, tracked);
         attempt.outcome().thenRun(() -> this.running.remove(slot, tracked));
         Long missed = this.suspectedAllAt;
-        if (missed != null && !attempt.message().isNamed()
-                && Time.since(missed).compareTo(age.plus(RETRY_DELAY)) < 0) {
+        if (missed != null && !attempt.message().isNamed() && Time.since(missed).compareTo(age.plus(RETRY_DELAY)) < 0) {
             suspect(tracked, false);
         }
     }

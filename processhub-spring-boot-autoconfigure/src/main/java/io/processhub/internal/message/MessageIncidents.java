@@ -14,12 +14,13 @@ public record MessageIncidents(Consumer<MessageIncidentEvent> listener) {
     }
 
     public void discarded(StoredMessage message) {
-        publish(MessageIncidentEvent.Kind.DISCARDED, message, message.attempts(), "an operator has discarded the message");
+        publish(MessageIncidentEvent.Kind.DISCARDED, message, message.attempts(),
+                "an operator has discarded the message");
     }
 
     private void publish(MessageIncidentEvent.Kind kind, StoredMessage message, int attempts, String cause) {
-        this.listener.accept(
-                new MessageIncidentEvent(kind, message.id(), message.receiver(), message.call().method(), attempts, cause));
+        this.listener.accept(new MessageIncidentEvent(kind, message.id(), message.receiver(), message.call().method(),
+                attempts, cause));
     }
 
 }

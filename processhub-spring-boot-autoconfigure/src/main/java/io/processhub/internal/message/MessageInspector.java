@@ -20,10 +20,14 @@ import io.processhub.internal.protocol.LimitMessage.Limit;
 import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the facts from which {@link MessageWait} decides. Methods block. Thread-safe. */
+/**
+ * Collects the facts from which {@link MessageWait} decides. Methods block. Thread-safe.
+ */
 public final class MessageInspector {
 
-    /** How many of a receiver's first messages are searched for one that is in the way. */
+    /**
+     * How many of a receiver's first messages are searched for one that is in the way.
+     */
     private static final int FRONT = 20;
 
     private final Receivers receivers;
@@ -36,7 +40,8 @@ public final class MessageInspector {
 
     private final ReceiverActivity activity;
 
-    MessageInspector(Receivers receivers, Inboxes inboxes, MessageLimits limits, Permits permits, ReceiverActivity activity) {
+    MessageInspector(Receivers receivers, Inboxes inboxes, MessageLimits limits, Permits permits,
+            ReceiverActivity activity) {
         this.receivers = receivers;
         this.inboxes = inboxes;
         this.limits = limits;
@@ -64,7 +69,9 @@ public final class MessageInspector {
     private List<MessageWait> explain(List<StoredMessage> messages, List<StoredMessage> fronts, long now) {
         Shared shared = new Shared(this.inboxes.pauses().current(),
                 fronts.stream().collect(Collectors.groupingBy(StoredMessage::receiver)), new HashMap<>());
-        return messages.stream().map((message) -> MessageWait.of(message, new Surroundings(message, shared), now)).toList();
+        return messages.stream()
+            .map((message) -> MessageWait.of(message, new Surroundings(message, shared), now))
+            .toList();
     }
 
     /** Return whether a receiver should be running, and is not. */
@@ -89,12 +96,15 @@ public final class MessageInspector {
         }
         boolean available = EntityKeys.isEntity(receiver)
                 || (this.receivers.isLocal(receiver) ? this.receivers.host().activeMailbox(receiver) != null
-                        : known.flatMap(ChildRecord::active).filter((claim) -> claim.state() == Claim.State.RUNNING).isPresent());
+                        : known.flatMap(ChildRecord::active)
+                            .filter((claim) -> claim.state() == Claim.State.RUNNING)
+                            .isPresent());
         return available ? ReceiverState.FREE : ReceiverState.NOT_RUNNING;
     }
 
     private boolean isOccupied(Limit limit, StoredMessage message) {
-        // Between quick messages, a place is often free while the others await their turns.
+        // Between quick messages, a place is often free while the others await their
+        // turns.
         return limit.types().stream().anyMatch(this.activity::advances)
                 || this.permits.isOccupied(limit, MessageEncoder.groupKeyOf(message), message.lane().priority());
     }

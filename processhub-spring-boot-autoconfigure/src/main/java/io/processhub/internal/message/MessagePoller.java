@@ -88,8 +88,8 @@ public final class MessagePoller implements DueWork.Source {
     public MessageStore.Backlog backlog() {
         MessageStore.Backlog known = this.backlog;
         return new MessageStore.Backlog(known.due(),
-                (known.due() > 0) ? known.age().plus(this.unpolled) : Duration.ZERO, known.dead(),
-                Collections.max(List.of(this.delivery.stalls().overdue(), (known.due() > 0) ? this.unpolled : Duration.ZERO)));
+                (known.due() > 0) ? known.age().plus(this.unpolled) : Duration.ZERO, known.dead(), Collections
+                    .max(List.of(this.delivery.stalls().overdue(), (known.due() > 0) ? this.unpolled : Duration.ZERO)));
     }
 
     @Override

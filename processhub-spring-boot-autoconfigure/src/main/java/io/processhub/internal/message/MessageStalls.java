@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <p>
  * For each type, it follows a few receivers that polling has found, on this member and on
  * others. One is overdue for as long as the same message is first in its inbox and
- * {@linkplain MessageWait.Cause#READY ready}. The cost is thus independent of the backlog,
- * and an earlier wait that had a cause does not count. Thread-safe.
+ * {@linkplain MessageWait.Cause#READY ready}. The cost is thus independent of the
+ * backlog, and an earlier wait that had a cause does not count. Thread-safe.
  */
 public final class MessageStalls {
 

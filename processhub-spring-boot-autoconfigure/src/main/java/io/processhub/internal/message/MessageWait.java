@@ -9,8 +9,8 @@ import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a message is waiting for. Every view of the messages takes that from
- * {@link #of}. This class performs no I/O and reads no clock.
+ * What a message is waiting for. Every view of the messages takes that from {@link #of}.
+ * This class performs no I/O and reads no clock.
  *
  * @param nextAttemptAt the earliest time of the next attempt, if the cause has an end
  * @param blockedBy the ID of the message that is in the way
@@ -97,8 +97,7 @@ public record MessageWait(Cause cause, @Nullable Instant nextAttemptAt, @Nullabl
             .findFirst()
             .orElseGet(() -> DeliveryRules.order(own, Integer.MAX_VALUE).getFirst());
         // A message that has just been delivered is missing from the front too.
-        if (!first.id().equals(message.id())
-                && (inFront || first.readyAt() < message.readyAt())) {
+        if (!first.id().equals(message.id()) && (inFront || first.readyAt() < message.readyAt())) {
             return new MessageWait(Cause.EARLIER_MESSAGE,
                     (first.retryAt() > now) ? Instant.ofEpochMilli(first.retryAt()) : null, first.id(), null, null);
         }

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 /**
  * Tells members when a state that they watch has been written. Each member announces its
  * subscriptions to all others, so that they follow a child wherever it runs. It repeats
- * that, and reads all watched states, every few seconds and when the members change.
- * The same messages carry the progress of running work; see {@link ProgressLink}.
+ * that, and reads all watched states, every few seconds and when the members change. The
+ * same messages carry the progress of running work; see {@link ProgressLink}.
  * Thread-safe.
  */
 public final class WatchNotifications {

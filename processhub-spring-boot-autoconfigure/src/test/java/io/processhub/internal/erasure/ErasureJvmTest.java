@@ -123,7 +123,8 @@ class ErasureJvmTest {
     }
 
     private static Traffic otherTenant(ProcessHubTemplate hub) {
-        return new Traffic((i) -> assertThat(chat(hub, "other/" + i % 50).write("kept").writes()).isEqualTo(i / 50 + 1));
+        return new Traffic(
+                (i) -> assertThat(chat(hub, "other/" + i % 50).write("kept").writes()).isEqualTo(i / 50 + 1));
     }
 
     private static Traffic erasedTenant(ProcessHubTemplate hub) {

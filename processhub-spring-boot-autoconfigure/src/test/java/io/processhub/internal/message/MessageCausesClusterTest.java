@@ -32,7 +32,9 @@ import org.springframework.context.event.EventListener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** An operator who may see no values finds out on any member why a message has not run. */
+/**
+ * An operator who may see no values finds out on any member why a message has not run.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class MessageCausesClusterTest {
 
@@ -52,8 +54,8 @@ class MessageCausesClusterTest {
         String chat = "processhub.messages.receivers.chat.";
         String hasty = "processhub.messages.receivers.hasty.";
         return WebMember.startWith(Beans.class, this.cluster, "management.endpoint.processhub.access=unrestricted",
-                chat + "max-concurrent-per-group=2", chat + "reserved-for-high-per-group=1", chat + "initial-backoff=1h",
-                hasty + "timeout=1s", hasty + "max-attempts=1");
+                chat + "max-concurrent-per-group=2", chat + "reserved-for-high-per-group=1",
+                chat + "initial-backoff=1h", hasty + "timeout=1s", hasty + "max-attempts=1");
     }
 
     @AfterAll
@@ -104,8 +106,9 @@ class MessageCausesClusterTest {
     void aBusyReceiverNamesItsRunningMessage() {
         String running = this.hub.send(message("busy", "hold"));
         awaitCause(running, "RUNNING");
-        String other = CompletableFuture.supplyAsync(() -> this.members.getLast().hub().send(message("busy", "")),
-                Thread::startVirtualThread).join();
+        String other = CompletableFuture
+            .supplyAsync(() -> this.members.getLast().hub().send(message("busy", "")), Thread::startVirtualThread)
+            .join();
         assertThat(awaitCause(other, "RECEIVER").path("blockedBy").asString()).isEqualTo(running);
     }
 

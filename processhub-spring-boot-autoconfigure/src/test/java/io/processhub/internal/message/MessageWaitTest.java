@@ -33,7 +33,8 @@ class MessageWaitTest {
 
     @Test
     void onlyAMessageOfTheSameSenderIsInTheWay() {
-        assertThat(explain(this.due, message("first", "other", 0, 2000, null), this.due).cause()).isEqualTo(Cause.READY);
+        assertThat(explain(this.due, message("first", "other", 0, 2000, null), this.due).cause())
+            .isEqualTo(Cause.READY);
         assertThat(explain(this.due, message("first", "sender", 0, 0, null), this.due).blockedBy()).isEqualTo("first");
         assertThat(explain(this.due, this.due, message("later", "sender", 0, 2000, null)))
             .isEqualTo(new MessageWait(Cause.EARLIER_MESSAGE, Instant.ofEpochMilli(2000), "later", null, null));
@@ -58,8 +59,8 @@ class MessageWaitTest {
         StoredMessage message = message("id", "sender", 0, retryAt, null);
         MessagePause pause = new MessagePause(MessageSelector.ofType("mail"), "test", Instant.EPOCH,
                 Instant.ofEpochMilli(until));
-        assertThat(MessageWait.of(message, new Given(null, pause, List.of(message), ReceiverState.FREE, null), NOW).cause())
-            .isEqualTo(expected);
+        assertThat(MessageWait.of(message, new Given(null, pause, List.of(message), ReceiverState.FREE, null), NOW)
+            .cause()).isEqualTo(expected);
     }
 
     @Test

@@ -236,7 +236,7 @@ final class TransactionRun {
             switch (change) {
                 case MessageChange.Send(StoredMessage message) -> this.messages.put(message.slot(), message);
                 case MessageChange.Consume(StoredMessage message) -> this.messages.remove(message.slot());
-                case MessageChange.Cancel(String slot, _) -> this.messages.remove(slot);
+                case MessageChange.Cancel(String slot, boolean _) -> this.messages.remove(slot);
                 case MessageChange.Begin(StoredMessage message, StoredMessage deadLetter) -> {
                     this.messages.remove(message.slot());
                     this.messages.put(deadLetter.slot(), deadLetter);

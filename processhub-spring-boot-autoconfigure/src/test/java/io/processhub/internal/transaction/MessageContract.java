@@ -171,7 +171,8 @@ abstract class MessageContract {
         assertThat(store.listTo(ChildKey.of(this.receiver.id()), StoredMessage.Status.DEAD, 10)).singleElement()
             .satisfies((message) -> assertThat(AttemptNote.find(message).text()).contains("IllegalStateException")
                 .doesNotContain("broken"));
-        assertThat(store.frontsOf(List.of(ChildKey.of(this.receiver.id())), this.cluster.clock().millis(), 10)).isEmpty();
+        assertThat(store.frontsOf(List.of(ChildKey.of(this.receiver.id())), this.cluster.clock().millis(), 10))
+            .isEmpty();
     }
 
     @Test

@@ -61,7 +61,8 @@ public final class Incidents {
 
     /** Start a retest, which replaces one that is running. */
     public void retest(String monitor, String url) {
-        this.hub.send(HubMessage.toEntity(RetestApi.class, idOf(monitor), (entity) -> entity.retest(url)).named(RETEST));
+        this.hub
+            .send(HubMessage.toEntity(RetestApi.class, idOf(monitor), (entity) -> entity.retest(url)).named(RETEST));
     }
 
     public void cancelRetest(String monitor) {

@@ -75,9 +75,8 @@ public record MessageProperties(@DefaultValue("64KB") DataSize maxSize, @Default
                     this.timeout == null || (this.timeout.toDays() <= 365 && this.timeout.toSeconds() >= 1), "timeout",
                     this.timeout, "1s to 365d");
             return new ReceiverSettings(name, this.types.isEmpty() ? List.of(name) : List.copyOf(this.types),
-                    allowance("", this.maxConcurrent, this.maxPerSecond, this.reservedForHigh),
-                    allowance("-per-group", this.maxConcurrentPerGroup, this.maxPerSecondPerGroup,
-                            this.reservedForHighPerGroup),
+                    allowance("", this.maxConcurrent, this.maxPerSecond, this.reservedForHigh), allowance("-per-group",
+                            this.maxConcurrentPerGroup, this.maxPerSecondPerGroup, this.reservedForHighPerGroup),
                     retries(defaultAttempts), this.timeout);
         }
 

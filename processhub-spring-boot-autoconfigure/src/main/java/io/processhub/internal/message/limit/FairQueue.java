@@ -87,8 +87,8 @@ final class FairQueue {
 
     private final Map<Flow, LaneWindow> lanes = new HashMap<>();
 
-    private final List<Rotation> priorities = List.of(new Rotation(Priority.HIGH, 1),
-            new Rotation(Priority.NORMAL, 3), new Rotation(Priority.LOW, 9));
+    private final List<Rotation> priorities = List.of(new Rotation(Priority.HIGH, 1), new Rotation(Priority.NORMAL, 3),
+            new Rotation(Priority.LOW, 9));
 
     private final Map<ChildKey, Offer> busy = new HashMap<>();
 
@@ -248,7 +248,8 @@ final class FairQueue {
         if (now - this.reviewedAt >= SECOND || millis >= this.nextDue) {
             review(now, millis);
         }
-        long delay = (this.unconfirmed.size() >= this.maxUnconfirmed) ? Long.MAX_VALUE : this.total.delay(Priority.HIGH, now);
+        long delay = (this.unconfirmed.size() >= this.maxUnconfirmed) ? Long.MAX_VALUE
+                : this.total.delay(Priority.HIGH, now);
         if (delay > 0) {
             return new Wait(Math.min(delay, SECOND));
         }
@@ -390,7 +391,8 @@ final class FairQueue {
         boolean attempted = state == TurnState.DONE || state == TurnState.MORE;
         Priority priority = offer.flow().lane().priority();
         this.total.end(priority, attempted);
-        Optional.ofNullable(this.groups.get(offer.flow().lane().groupKey())).ifPresent((pace) -> pace.end(priority, attempted));
+        Optional.ofNullable(this.groups.get(offer.flow().lane().groupKey()))
+            .ifPresent((pace) -> pace.end(priority, attempted));
         this.probes = Math.min(MAX_PROBES, this.probes + (attempted ? 2 : 0));
         if (state == TurnState.LATER) {
             this.total.delayBy(BRAKE, now);

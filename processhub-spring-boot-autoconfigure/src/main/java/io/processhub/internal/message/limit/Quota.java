@@ -16,7 +16,9 @@ import io.processhub.internal.protocol.LimitMessage.Limit;
  */
 record Quota(String scope, Allowance allowance) {
 
-    /** Return the parts of which a message needs a permit, in the order of taking them. */
+    /**
+     * Return the parts of which a message needs a permit, in the order of taking them.
+     */
     static List<Quota> of(Limit limit, String groupKey, Priority priority) {
         List<Quota> quotas = new ArrayList<>();
         if (!groupKey.isEmpty() && limit.perGroup().isLimited()) {

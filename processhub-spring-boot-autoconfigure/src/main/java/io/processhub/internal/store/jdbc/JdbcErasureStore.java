@@ -57,10 +57,11 @@ record JdbcErasureStore(SqlExecutor executor, EntityTable entities, KeyTable key
     @Override
     public void withdraw(List<MessageRow> rows) {
         change(rows,
-                (dialect) -> new Sql("update " + dialect.byPrimaryKey(this.messages)
-                        + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null,"
-                        + " args = '', compensation = null, last_error = null", queue(Section.DISCARDED),
-                        this.clock.millis()));
+                (dialect) -> new Sql(
+                        "update " + dialect.byPrimaryKey(this.messages)
+                                + " set queue = ?, ready_at = ?, inbox = null, retry_inbox = null, poll_queue = null,"
+                                + " args = '', compensation = null, last_error = null",
+                        queue(Section.DISCARDED), this.clock.millis()));
     }
 
     @Override

@@ -197,7 +197,7 @@ final class JdbcMessageStore implements MessageStore {
                     consumed.add(message);
                 }
                 case MessageChange.Send(StoredMessage message) -> sent.putLast(message.slot(), message);
-                case MessageChange.Cancel(String slot, _) -> {
+                case MessageChange.Cancel(String slot, boolean _) -> {
                     sent.remove(slot);
                     canceled.add(slot);
                 }
@@ -235,8 +235,9 @@ final class JdbcMessageStore implements MessageStore {
                         + " compensation = null, last_error = null", STARTED, this.startedQueue)
                 : new Sql("status = 'DEAD', queue = ?, attempts = ?, last_error = ?", queue(Status.DEAD),
                         deadLetter.attempts(), text(deadLetter.error()));
-        boolean begun = session.update(new Sql("update " + session.dialect().byPrimaryKey(this.table)
-                + " set inbox = null, retry_inbox = ?, retry_at = 0, poll_queue = null, ",
+        boolean begun = session.update(new Sql(
+                "update " + session.dialect().byPrimaryKey(this.table)
+                        + " set inbox = null, retry_inbox = ?, retry_at = 0, poll_queue = null, ",
                 message.isNamed() ? text(null) : ownFailures(deadLetter))
             .add(values)
             .add(" where slot = ? and id = ?", message.slot(), message.id())
@@ -377,12 +378,16 @@ final class JdbcMessageStore implements MessageStore {
         List<String> slots = new ArrayList<>();
         for (List<Map.Entry<ChildKey, ChildKey>> part : session.split(children, (_) -> 0)) {
             String from = "select slot from " + this.table;
-            slots.addAll(session.query(new Sql("").each(part,
-                    from + " where inbox = ? and sender = ? union all " + from
-                            + " where retry_inbox = ? and retry_at = 0 and sender = ?",
-                    " union all ", (child) -> List.of(inbox(child.getKey()), child.getValue().value(),
-                            inbox(child.getKey()), child.getValue().value())),
-                    (row) -> row.getString(1)));
+            slots.addAll(
+                    session.query(
+                            new Sql("")
+                                .each(part,
+                                        from + " where inbox = ? and sender = ? union all " + from
+                                                + " where retry_inbox = ? and retry_at = 0 and sender = ?",
+                                        " union all ",
+                                        (child) -> List.of(inbox(child.getKey()), child.getValue().value(),
+                                                inbox(child.getKey()), child.getValue().value())),
+                            (row) -> row.getString(1)));
         }
         for (List<String> part : session.split(slots, (_) -> 0)) {
             session.update(delete(session, part));
@@ -827,11 +832,13 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public List<StoredMessage> listTo(ChildKey receiver, Status status, int limit) {
-        return this.executor.execute((session) -> (status != Status.PENDING) ? failedTo(session, receiver, status, limit)
-                : query(session,
-                        new Sql(this.select + " where inbox = ? order by inbox, due_at, seq"
-                                + session.dialect().limit(limit), inbox(receiver)),
-                        JdbcMessageStore::read));
+        return this.executor
+            .execute(
+                    (session) -> (status != Status.PENDING) ? failedTo(session, receiver, status, limit)
+                            : query(session,
+                                    new Sql(this.select + " where inbox = ? order by inbox, due_at, seq"
+                                            + session.dialect().limit(limit), inbox(receiver)),
+                                    JdbcMessageStore::read));
     }
 
     private List<StoredMessage> failedTo(SqlSession session, ChildKey receiver, Status status, int limit)
@@ -839,8 +846,9 @@ final class JdbcMessageStore implements MessageStore {
         List<String> slots = query(session,
                 new Sql("select slot from (select slot, receiver, ready_at from " + this.table
                         + " where queue = ? order by queue desc, ready_at desc"
-                        + session.dialect().limit(Backlog.MAX_COUNT) + ") latest where receiver = ? order by ready_at desc"
-                        + session.dialect().limit(limit), queue(status), receiver.value()),
+                        + session.dialect().limit(Backlog.MAX_COUNT)
+                        + ") latest where receiver = ? order by ready_at desc" + session.dialect().limit(limit),
+                        queue(status), receiver.value()),
                 (row) -> row.getString(1));
         List<StoredMessage> found = new ArrayList<>();
         for (List<String> part : session.split(slots, (_) -> 0)) {
@@ -859,7 +867,8 @@ final class JdbcMessageStore implements MessageStore {
         return this.executor.execute((session) -> {
             String end = session.dialect().limit(limit) + ")";
             String first = from + " where inbox = ? and due_at between ? and ? order by inbox, due_at, seq" + end;
-            String all = String.join(" union all ", first, first, from + " where retry_inbox = ? and retry_at > ?" + end);
+            String all = String.join(" union all ", first, first,
+                    from + " where retry_inbox = ? and retry_at > ?" + end);
             Map<Long, StoredMessage> bySequence = new TreeMap<>();
             for (int i = 0; i < receivers.size(); i += FRONTS_PER_QUERY) {
                 List<String> inboxes = receivers.stream().skip(i).limit(FRONTS_PER_QUERY).map(this::inbox).toList();
