@@ -222,7 +222,7 @@ public final class ExecutionMonitor {
 
         private boolean exceeded;
 
-        /** Whether a requested interrupt waits for the end of a transaction. */
+        /** Whether a requested interrupt waits for a transaction to begin or end. */
         private boolean requested;
 
         private boolean interrupted;
@@ -241,7 +241,7 @@ public final class ExecutionMonitor {
                 this.exceeded = true;
                 interrupt();
             }
-            else if (!this.closed && this.requested && this.endingSince == null) {
+            else if (!this.closed && this.requested && this.endingSince == null && this.pausedAt == null) {
                 interrupt();
             }
         }
@@ -252,7 +252,7 @@ public final class ExecutionMonitor {
             this.thread.interrupt();
         }
 
-        /** Interrupt the code once, as soon as no transaction is ending. */
+        /** Interrupt the code once, as soon as no transaction is beginning or ending. */
         public synchronized void interruptNow() {
             this.requested = true;
             check();
@@ -270,6 +270,9 @@ public final class ExecutionMonitor {
             if (this.pausedAt != null) {
                 this.since += ExecutionMonitor.this.clock.nanos() - this.pausedAt;
                 this.pausedAt = null;
+            }
+            if (this.requested) {
+                check();
             }
         }
 

@@ -23,6 +23,8 @@ import io.processhub.HookRegistry;
 import io.processhub.HubMessage;
 import io.processhub.MessagePostponedException;
 import io.processhub.ProcessHubEvent;
+import io.processhub.internal.monitor.ExecutionMonitor;
+import io.processhub.internal.monitor.ExecutionSettings;
 import io.processhub.internal.transaction.AccountCluster.Handle;
 import io.processhub.internal.transaction.Accounts.Bean;
 import io.processhub.support.Outlasting;
@@ -211,6 +213,64 @@ class InterruptedCodeClusterTest {
                 || (thread.isDone() && !thread.join().isAlive()));
         thread.join().interrupt();
         await().until(() -> this.cluster.jdbc().queryForList(running, sql).isEmpty());
+    }
+
+    @Test
+    void requestedInterruptWaitsWhileATransactionBeginsOrEnds() {
+        try (ExecutionMonitor.Deadline deadline = new ExecutionMonitor(ExecutionSettings.DEFAULT)
+            .interruptAfter(null)) {
+            deadline.pause();
+            deadline.interruptNow();
+            assertThat(Thread.interrupted()).isFalse();
+            deadline.resume();
+            assertThat(Thread.interrupted()).isTrue();
+
+            Runnable end = deadline.extend();
+            deadline.interruptNow();
+            assertThat(Thread.interrupted()).isFalse();
+            end.run();
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
+    @Test
+    void canceledMessageThatIgnoresItsInterruptCommits() {
+        for (Outlasting way : Outlasting.values()) {
+            AtomicBoolean waiting = new AtomicBoolean();
+            Handle to = sendNamed((a) -> {
+                a.insert(1);
+                waiting.set(true);
+                way.awaitInterrupt();
+                a.add(1);
+                beforeCommit(() -> a.jdbc().execute("select pg_sleep(0.05)"));
+            });
+            await().untilTrue(waiting);
+            this.cluster.hub().cancelMessage(to.id(), "work", true);
+            await(way.name()).untilAsserted(() -> assertThat(to.rows()).containsExactly(1L));
+        }
+    }
+
+    @Test
+    void statementOfACanceledMessageIsCanceled() {
+        String sql = "select pg_sleep(600) as message";
+        String running = "select 1 from pg_stat_activity where state = 'active' and query = ?";
+        Handle to = sendNamed((a) -> {
+            a.insert(1);
+            a.jdbc().execute(sql);
+        });
+        await().until(() -> !this.cluster.jdbc().queryForList(running, sql).isEmpty());
+        this.cluster.hub().cancelMessage(to.id(), "work", true);
+        await().until(() -> this.cluster.jdbc().queryForList(running, sql).isEmpty());
+        await().untilAsserted(() -> assertThat(to.inbox()).isEmpty());
+        assertThat(to.rows()).isEmpty();
+    }
+
+    private Handle sendNamed(Consumer<Bean> work) {
+        Handle to = this.cluster.create("serial");
+        String name = script(work::accept);
+        this.cluster.hub()
+            .send(HubMessage.toChild(Accounts.Account.class, to.id(), (a) -> a.transactional(name)).named("work"));
+        return to;
     }
 
     @Test
