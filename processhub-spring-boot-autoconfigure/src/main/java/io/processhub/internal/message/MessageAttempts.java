@@ -348,6 +348,10 @@ final class MessageAttempts {
                         "the message was canceled, replaced or discarded while it was running, and "
                                 + ((result.verdict() == Verdict.DONE) ? "its attempt has committed"
                                         : "its attempt has failed"));
+                if (result.verdict() == Verdict.FAILED) {
+                    // Until the time of a retry, the row would hold up its sender.
+                    result = new Outcome(Verdict.REFUSED, result.cause(), null, result.summary());
+                }
             }
             QueuedMessage next = this.substitute;
             return (next != null) ? next.await()

@@ -73,7 +73,8 @@ class SlowWorkClusterTest {
     @BeforeAll
     void start() {
         String name = "spring.application.name=slow-work";
-        this.worker = this.cluster.startHub(Application.class, name);
+        this.worker = this.cluster.startHub(Application.class, name,
+                "processhub.messages.receivers.task.initial-backoff=1h");
         this.caller = this.cluster.startHub(Counters.Web.class, name, "processhub.cluster.call-only=true");
         await().until(() -> this.caller.quorum().held());
     }
@@ -217,7 +218,8 @@ class SlowWorkClusterTest {
         seen.expect(Status.CANCELED, "interrupted");
         assertThat(stored("interrupted")).isEmpty();
 
-        // A retry would hold up this sender's next message.
+        await().untilAsserted(() -> assertThat(this.cluster.jdbc()
+            .queryForList("select id from PROCESSHUB_MESSAGE where receiver = '@entity/task/interrupted'")).isEmpty());
         result("afterward").complete("done");
         this.caller.send(message("interrupted", "afterward"));
         seen.expect(Status.COMPLETED, "afterward");
