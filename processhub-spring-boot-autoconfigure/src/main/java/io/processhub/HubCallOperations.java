@@ -407,8 +407,8 @@ public interface HubCallOperations {
      * <p>
      * The interrupt follows the commit of the cancellation. Like that of a timeout, it
      * never disturbs the method's commit, and a method that returns nevertheless takes
-     * effect. Unlike the cancellation, the request for an interrupt is not stored, so it
-     * is lost if this member crashes or cannot reach the receiver's member.
+     * effect. The request is stored with the cancellation, so it survives a crash of this
+     * member.
      * @param api an interface that the entity implements
      * @param id the ID of the entity
      * @param name the name of the message

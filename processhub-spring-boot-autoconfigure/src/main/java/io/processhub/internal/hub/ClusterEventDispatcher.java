@@ -8,7 +8,6 @@ import io.processhub.internal.protocol.CoordinatorInput;
 import io.processhub.internal.protocol.EntityMessage;
 import io.processhub.internal.protocol.LimitMessage;
 import io.processhub.internal.protocol.Message;
-import io.processhub.internal.protocol.Withdrawal;
 import io.processhub.internal.runtime.Cluster;
 
 /** Routes the messages and membership changes of the cluster. Never blocks. */
@@ -19,8 +18,6 @@ record ClusterEventDispatcher(HubView view, Control control, Hosting hosting, Ca
     public void anyNodeChanged(String self, List<String> nodes) {
         this.calling.notifications().nodesChanged(self, nodes);
         this.callers.nodesChanged(nodes);
-        // A member may have crashed, or been cut off, between a commit and its hint.
-        this.hosting.delivery().cancellations().receive(Withdrawal.ANY);
     }
 
     @Override

@@ -15,6 +15,10 @@ public final class Cancellation {
         return this.canceled;
     }
 
+    public synchronized boolean isInterrupted() {
+        return this.interrupts;
+    }
+
     public synchronized void cancel(boolean interrupt) {
         this.canceled = true;
         this.interrupts |= interrupt;

@@ -301,8 +301,7 @@ final class MessageAttempts {
                 if (!this.turn.arrived() || MessageAttempts.this.inboxes.isPaused(this.message)) {
                     return false;
                 }
-                MessageAttempts.this.commits.cancellations()
-                    .track(this.attempt, Duration.ofMillis(now() - this.readAt));
+                MessageAttempts.this.commits.cancellations().track(this.attempt);
                 this.begun = this.message.needsRunningCopy() ? MessageAttempts.this.inboxes.store().start(this.message)
                         : !this.message.isNamed() && now() - this.readAt < MAX_UNCHECKED.toMillis()
                                 || isWanted(this.message);

@@ -1,7 +1,6 @@
 package io.processhub.internal.message;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -10,27 +9,25 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 import io.processhub.internal.logging.EscapingLogger;
-import io.processhub.internal.logging.FailureText;
-import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.mailbox.Cancellation;
 import io.processhub.internal.mailbox.MessageAttempt;
 import io.processhub.internal.protocol.Message;
 import io.processhub.internal.protocol.Withdrawal;
 import io.processhub.internal.runtime.Cluster;
 import io.processhub.internal.runtime.CoalescingTasks;
+import io.processhub.internal.runtime.Job;
 import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.time.Time;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * Notifies running attempts that their messages have been withdrawn. A member that
  * commits such a change sends a hint to all workers, because the receiver may be moving.
  * A worker that runs a matching message confirms the hint in the database. A late or
- * rolled-back hint therefore cancels nothing, and other messages cause no query.
- * Thread-safe; no method blocks.
+ * rolled-back hint therefore cancels nothing. A periodic check of the slow attempts
+ * covers lost hints, and members of versions that send none. Thread-safe; no method blocks.
  */
 public final class MessageCancellations {
 
@@ -39,9 +36,10 @@ public final class MessageCancellations {
     /** Lets hints share a notification, and checks share a query. */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
 
-    private final LogThrottle warnings = new LogThrottle(log);
+    /** An attempt that has run for less is checked only after a hint. */
+    private static final Duration SLOW = Duration.ofSeconds(1);
 
     private final Cluster cluster;
 
@@ -52,29 +50,33 @@ public final class MessageCancellations {
     /** The running attempts by original slot. A receiver has one at a time. */
     private final Map<String, Running> running = new ConcurrentHashMap<>();
 
-    /** The attempts to check, and whether to interrupt each. */
-    private final Map<Running, Boolean> suspected = new ConcurrentHashMap<>();
+    private final Set<Running> suspected = ConcurrentHashMap.newKeySet();
+
+    private final Job job = Job.onDemand(CHECK_INTERVAL, "check for canceled messages", this::suspectSlowAttempts);
 
     private final CoalescingTasks<String> sender = new CoalescingTasks<>("processhub-cancel-sender", (_) -> {
         flush();
         LockSupport.parkNanos(PAUSE.toNanos());
     }, (_, failure) -> log.debug("Failed to announce canceled messages.", failure));
 
+    /** The job repeats a failed check, and the poll of messages reports an outage. */
     private final CoalescingTasks<String> checker = new CoalescingTasks<>("processhub-cancel-check", (_) -> check(),
-            (_, failure) -> retry(failure));
+            (_, failure) -> log.debug("Failed to check whether running messages have been canceled.", failure));
 
     private volatile String self = "";
 
     private volatile List<String> workers = List.of();
 
-    private volatile @Nullable Long suspectedAllAt;
-
-    private record Running(StoredMessage message, Cancellation cancellation) {
+    private record Running(StoredMessage message, Cancellation cancellation, long since) {
     }
 
     MessageCancellations(Cluster cluster, Supplier<MessageStore> store) {
         this.cluster = cluster;
         this.store = store;
+    }
+
+    Job job() {
+        return this.job;
     }
 
     public void workersChanged(String local, List<String> nodes) {
@@ -106,74 +108,58 @@ public final class MessageCancellations {
     public void receive(Withdrawal hint) {
         Running attempt = this.running.get(hint.slot());
         if (hint.equals(Withdrawal.ANY)) {
-            this.suspectedAllAt = Time.nanos();
-            this.running.values().forEach((any) -> suspect(any, false));
+            this.running.values().forEach(this::suspect);
         }
         else if (attempt != null && !attempt.message().id().equals(hint.replacement())) {
-            suspect(attempt, hint.interrupt());
+            suspect(attempt);
         }
     }
 
     /**
      * Follow an attempt until it ends. This must precede the query that lets it begin, so
-     * that no withdrawal falls between the two.
-     * @param age how long ago the message was read, because it may begin without a query
+     * that no hint falls between the two.
      */
-    void track(MessageAttempt attempt, Duration age) {
+    void track(MessageAttempt attempt) {
         String slot = attempt.message().originalSlot();
-        Running tracked = new Running(attempt.message(), attempt.cancellation());
+        Running tracked = new Running(attempt.message(), attempt.cancellation(), Time.nanos());
         this.running.put(slot, tracked);
         attempt.outcome().thenRun(() -> this.running.remove(slot, tracked));
-        Long missed = this.suspectedAllAt;
-        if (missed != null && !attempt.message().isNamed() && Time.since(missed).compareTo(age.plus(RETRY_DELAY)) < 0) {
-            suspect(tracked, false);
-        }
+        this.job.wake();
     }
 
-    private void suspect(Running attempt, boolean interrupt) {
-        if (interrupt || !attempt.cancellation().isCanceled()) {
-            this.suspected.merge(attempt, interrupt, Boolean::logicalOr);
+    private boolean suspectSlowAttempts() {
+        this.running.values()
+            .stream()
+            .filter((attempt) -> Time.since(attempt.since()).compareTo(SLOW) > 0)
+            .forEach(this::suspect);
+        return !this.running.isEmpty();
+    }
+
+    private void suspect(Running attempt) {
+        if (this.suspected.add(attempt)) {
             this.checker.request("");
         }
     }
 
-    private boolean isRunning(Running attempt) {
-        return attempt.equals(this.running.get(attempt.message().originalSlot()));
+    /** A request for an interrupt can follow a cancellation. */
+    private boolean needsCheck(Running attempt) {
+        return attempt.equals(this.running.get(attempt.message().originalSlot()))
+                && !attempt.cancellation().isInterrupted();
     }
 
     private void check() {
         // Short methods end meanwhile, as does one that has sent its own successor.
         LockSupport.parkNanos(PAUSE.toNanos());
-        Map<Running, Boolean> attempts = new HashMap<>();
-        for (Running attempt : List.copyOf(this.suspected.keySet())) {
-            Boolean interrupt = this.suspected.remove(attempt);
-            if (interrupt != null && isRunning(attempt)) {
-                attempts.put(attempt, interrupt);
-            }
-        }
-        Set<String> withdrawn = attempts.isEmpty() ? Set.of() : findWithdrawn(attempts);
-        attempts.forEach((attempt, interrupt) -> {
-            if (withdrawn.contains(attempt.message().id()) && isRunning(attempt)) {
+        List<Running> taken = List.copyOf(this.suspected);
+        taken.forEach(this.suspected::remove);
+        List<StoredMessage> messages = taken.stream().filter(this::needsCheck).map(Running::message).toList();
+        Map<String, Boolean> withdrawn = messages.isEmpty() ? Map.of() : this.store.get().findWithdrawn(messages);
+        for (Running attempt : taken) {
+            Boolean interrupt = withdrawn.get(attempt.message().id());
+            if (interrupt != null && needsCheck(attempt)) {
                 attempt.cancellation().cancel(interrupt);
             }
-        });
-    }
-
-    private Set<String> findWithdrawn(Map<Running, Boolean> attempts) {
-        try {
-            return this.store.get().findWithdrawn(attempts.keySet().stream().map(Running::message).toList());
         }
-        catch (RuntimeException | Error ex) {
-            attempts.forEach(this::suspect);
-            throw ex;
-        }
-    }
-
-    private void retry(Throwable failure) {
-        this.warnings.warn(failure.getClass(),
-                "Failed to check whether running messages have been canceled; will retry: {}",
-                FailureText.withRoot(failure));
-        LockSupport.parkNanos(RETRY_DELAY.toNanos());
     }
 
 }

@@ -170,7 +170,7 @@ public final class MessageDelivery {
     }
 
     public List<Job> jobs() {
-        return List.of(this.limitedTurns.job(), this.commits.job(), this.activity.job());
+        return List.of(this.limitedTurns.job(), this.commits.job(), cancellations().job(), this.activity.job());
     }
 
     /** Handle a message from another member, or from this one, without blocking. */

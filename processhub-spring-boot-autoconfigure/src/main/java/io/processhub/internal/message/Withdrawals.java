@@ -18,19 +18,19 @@ final class Withdrawals {
 
     /** Add the hint for a change, and return whether it can withdraw a message. */
     boolean addFor(MessageChange change) {
-        if (change instanceof MessageChange.Cancel(String slot, boolean interrupt)) {
-            add(new Withdrawal(slot, "", interrupt));
+        if (change instanceof MessageChange.Cancel cancel) {
+            add(new Withdrawal(cancel.slot(), ""));
             return true;
         }
         if (change instanceof MessageChange.Send(StoredMessage message) && message.isNamed()) {
-            add(new Withdrawal(message.slot(), message.id(), false));
+            add(new Withdrawal(message.slot(), message.id()));
             return true;
         }
         return false;
     }
 
     synchronized void add(Withdrawal hint) {
-        this.hints.add((hint.interrupt() || this.hints.size() < MAX_LISTED.get()) ? hint : Withdrawal.ANY);
+        this.hints.add((this.hints.size() < MAX_LISTED.get()) ? hint : Withdrawal.ANY);
     }
 
     synchronized List<Withdrawal> take() {

@@ -6,11 +6,10 @@ package io.processhub.internal.protocol;
  *
  * @param slot the slot to which the message was sent
  * @param replacement the ID of the slot's new message, or an empty text
- * @param interrupt whether to interrupt the message's method
  */
-public record Withdrawal(String slot, String replacement, boolean interrupt) {
+public record Withdrawal(String slot, String replacement) {
 
     /** Stands for any number of messages. */
-    public static final Withdrawal ANY = new Withdrawal("", "", false);
+    public static final Withdrawal ANY = new Withdrawal("", "");
 
 }

@@ -2,7 +2,7 @@ package io.processhub.internal.store;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -32,10 +32,14 @@ public interface MessageStore {
 
     /**
      * Return the IDs of the running messages that have been canceled, replaced or
-     * discarded. One that its own attempt has consumed does not count.
+     * discarded, and whether to interrupt each. One that its own attempt has consumed
+     * does not count.
      * @param running the {@linkplain StoredMessage#runningCopy() rows} of the attempts
      */
-    Set<String> findWithdrawn(List<StoredMessage> running);
+    Map<String, Boolean> findWithdrawn(List<StoredMessage> running);
+
+    /** Request that the attempts of messages be interrupted once these are withdrawn. */
+    void requestInterrupts(List<StoredMessage> messages);
 
     /**
      * Exchange a named message for its {@linkplain StoredMessage#runningCopy() running

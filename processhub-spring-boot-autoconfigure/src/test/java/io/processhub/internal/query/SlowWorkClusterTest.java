@@ -12,12 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
-
 import javax.sql.DataSource;
 
 import io.processhub.AlarmListener;
 import io.processhub.CallOptions;
 import io.processhub.ChildContext;
+import io.processhub.ChildKey;
 import io.processhub.ChildProcess;
 import io.processhub.ChildProgress;
 import io.processhub.ChildProgress.Status;
@@ -36,6 +36,9 @@ import io.processhub.internal.actuate.ProgressView;
 import io.processhub.internal.actuate.Query;
 import io.processhub.internal.actuate.SanitizedValues;
 import io.processhub.internal.hub.HubParts;
+import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.store.MessageStore;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.support.Counters;
 import io.processhub.support.H2Databases;
 import io.processhub.support.TestApplications;
@@ -244,6 +247,38 @@ class SlowWorkClusterTest {
         result("spared").complete("done");
         await().untilAsserted(() -> assertThat(stored("spared")).hasValue("done"));
         assertThat(spared.isCanceled()).isFalse();
+    }
+
+    /** Leaves the rows of a member that has crashed directly after its commit. */
+    @Test
+    void cancellationAndItsInterruptNeedNoNotification() {
+        Seen seen = watch(this.caller, "silent");
+        sendNamed("silent");
+        MessageStore store = this.cluster.context(this.worker)
+            .getBean(LocalHub.class)
+            .messages()
+            .requireDatabase()
+            .messages();
+        String slot = store.slotOf(ChildKey.of("@entity/task/silent"), "work");
+        store.requestInterrupts(List.of(store.find(slot + StoredMessage.RUNNING)));
+        this.cluster.jdbc().update("delete from PROCESSHUB_MESSAGE where slot = ?", slot);
+        seen.expect(Status.CANCELED, "silent");
+    }
+
+    @Test
+    void interruptReachesAReplacedMessageButNoLaterOne() {
+        ChildWork first = sendNamed("twice");
+        this.caller.send(message("twice", "skipped").named("work"));
+        await().until(first::isCanceled);
+        transactions().executeWithoutResult((_) -> {
+            this.caller.cancelMessage(Task.class, "twice", "work", true);
+            this.caller.send(message("twice", "last").named("work"));
+        });
+        ChildWork last = awaitWork("last");
+        this.caller.cancelMessage(Task.class, "twice", "work");
+        await().until(last::isCanceled);
+        result("last").complete("done");
+        await().untilAsserted(() -> assertThat(stored("twice")).hasValue("done"));
     }
 
     @Test

@@ -10,8 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -109,6 +111,24 @@ abstract class MessageContract {
         this.receiver.move();
         await().until(() -> this.receiver.inbox().isEmpty());
         this.receiver.assertState(LongStream.range(0, 60).boxed().toArray(Long[]::new));
+    }
+
+    @Test
+    void eachCancellationOfANameInterruptsItsMessage() {
+        Handle to = this.cluster.create("durable");
+        for (int i = 0; i < 2; i++) {
+            AtomicBoolean waiting = new AtomicBoolean();
+            this.cluster.hub().send(to.message((_) -> {
+                waiting.set(true);
+                while (!Thread.interrupted()) {
+                    LockSupport.park();
+                }
+                waiting.set(false);
+            }).named("work"));
+            await().untilTrue(waiting);
+            this.cluster.hub().cancelMessage(to.id(), "work", true);
+            await().untilFalse(waiting);
+        }
     }
 
     @Test

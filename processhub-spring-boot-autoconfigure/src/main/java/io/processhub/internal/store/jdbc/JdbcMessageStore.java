@@ -4,12 +4,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +18,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -62,6 +63,10 @@ import org.jspecify.annotations.Nullable;
  * While the receiver of a named message has committed only a part of its work, the
  * running copy is a {@code STARTED} row without a sender. It retains the message's
  * position, and keeps every version from purging the name.
+ * <p>
+ * An {@code INTERRUPT} row requests the interrupt of a slot's withdrawn messages that
+ * have a lower sequence number. It has its own slot, so that neither a replacement nor a
+ * running attempt touches it, and every version purges it with the discarded rows.
  */
 final class JdbcMessageStore implements MessageStore {
 
@@ -72,6 +77,8 @@ final class JdbcMessageStore implements MessageStore {
     private static final List<String> COLUMNS_AND_SEQUENCE = Stream.concat(COLUMNS.stream(), Stream.of("seq")).toList();
 
     private static final String STARTED = "STARTED";
+
+    private static final String INTERRUPT = "INTERRUPT";
 
     private static final Size PURGE_SIZE = Size.of("JdbcMessageStore.PURGE_SIZE", 1000);
 
@@ -87,6 +94,8 @@ final class JdbcMessageStore implements MessageStore {
     private final String table;
 
     private final String hubId;
+
+    private final InstantSource clock;
 
     private final String select;
 
@@ -137,7 +146,11 @@ final class JdbcMessageStore implements MessageStore {
 
     }
 
-    JdbcMessageStore(SqlExecutor executor, String table, String hubId) {
+    private record QueuedRow(String id, String queue, long sequence) {
+    }
+
+    JdbcMessageStore(SqlExecutor executor, String table, String hubId, InstantSource clock) {
+        this.clock = clock;
         this.executor = executor;
         this.table = table;
         this.hubId = hubId;
@@ -188,6 +201,7 @@ final class JdbcMessageStore implements MessageStore {
         List<StoredMessage> restored = new ArrayList<>();
         SequencedMap<String, StoredMessage> sent = new LinkedHashMap<>();
         Set<String> canceled = new TreeSet<>();
+        List<String> interrupted = new ArrayList<>();
         for (MessageChange change : changes) {
             switch (change) {
                 case MessageChange.Consume(StoredMessage message) -> {
@@ -197,9 +211,12 @@ final class JdbcMessageStore implements MessageStore {
                     consumed.add(message);
                 }
                 case MessageChange.Send(StoredMessage message) -> sent.putLast(message.slot(), message);
-                case MessageChange.Cancel(String slot, boolean _) -> {
+                case MessageChange.Cancel(String slot, boolean interrupt) -> {
                     sent.remove(slot);
                     canceled.add(slot);
+                    if (interrupt) {
+                        interrupted.add(slot);
+                    }
                 }
                 case MessageChange.Begin(StoredMessage message, StoredMessage deadLetter) -> {
                     if (!begin(session, message, deadLetter)) {
@@ -221,6 +238,7 @@ final class JdbcMessageStore implements MessageStore {
                 return false;
             }
         }
+        requestInterrupts(session, interrupted);
         for (List<String> part : session.split(canceled, (_) -> 0)) {
             cancel(session, part);
         }
@@ -312,6 +330,39 @@ final class JdbcMessageStore implements MessageStore {
                         .toList());
         }
         session.update(delete(session, slots));
+    }
+
+    @Override
+    public void requestInterrupts(List<StoredMessage> messages) {
+        this.executor.inTransaction((session) -> {
+            requestInterrupts(session, messages.stream().map(StoredMessage::originalSlot).toList());
+            return true;
+        });
+    }
+
+    private void requestInterrupts(SqlSession session, List<String> slots) throws SQLException {
+        if (slots.isEmpty()) {
+            return;
+        }
+        List<String> requests = slots.stream().map(JdbcMessageStore::interruptSlot).distinct().sorted().toList();
+        for (List<String> part : session.split(requests, (_) -> 0)) {
+            Sql upsert = session.dialect().upsert(this.table, COLUMNS, part.stream().map(this::interruptRow).toList());
+            // A repeated request needs a new sequence number.
+            if (session.dialect().upsertMessages(session, upsert, part.size())) {
+                session.update(delete(session, part));
+                session.update(upsert);
+            }
+        }
+    }
+
+    private static String interruptSlot(String slot) {
+        return TextDigest.hex(slot, INTERRUPT);
+    }
+
+    private List<Object> interruptRow(String slot) {
+        long now = this.clock.millis();
+        return List.of(slot, UUID.randomUUID().toString(), "", "", "", "", text(null), "", now, 0L, INTERRUPT, 0,
+                text(null), this.hubId, this.discardedQueue, now, text(null), 0L, text(null), 0L, text(null));
     }
 
     private Sql delete(SqlSession session, List<String> slots) {
@@ -477,16 +528,19 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
-    public Set<String> findWithdrawn(List<StoredMessage> running) {
+    public Map<String, Boolean> findWithdrawn(List<StoredMessage> running) {
         return this.executor.execute((session) -> {
-            Set<String> withdrawn = new HashSet<>();
+            Map<String, Boolean> withdrawn = new HashMap<>();
             for (List<StoredMessage> part : session.split(running, (_) -> 0)) {
-                Map<List<String>, String> found = readQueues(session, part);
+                Map<String, QueuedRow> rows = readRelatedRows(session, part);
                 for (StoredMessage message : part) {
-                    String own = found.get(List.of(message.slot(), message.id()));
-                    boolean hasName = found.containsKey(List.of(message.originalSlot(), message.id()));
-                    if (own != null && (own.equals(this.discardedQueue) || !hasName)) {
-                        withdrawn.add(message.id());
+                    QueuedRow own = rows.get(message.slot());
+                    QueuedRow name = rows.get(message.originalSlot());
+                    QueuedRow request = rows.get(interruptSlot(message.originalSlot()));
+                    boolean hasName = name != null && name.id().equals(message.id());
+                    if (own != null && own.id().equals(message.id())
+                            && (own.queue().equals(this.discardedQueue) || !hasName)) {
+                        withdrawn.put(message.id(), request != null && request.sequence() > own.sequence());
                     }
                 }
             }
@@ -494,18 +548,18 @@ final class JdbcMessageStore implements MessageStore {
         });
     }
 
-    /** Return the queues of some messages' rows and names, by their slots and IDs. */
-    private Map<List<String>, String> readQueues(SqlSession session, List<StoredMessage> messages) throws SQLException {
+    /** Return the rows, names and interrupt requests of some messages, by slot. */
+    private Map<String, QueuedRow> readRelatedRows(SqlSession session, List<StoredMessage> messages)
+            throws SQLException {
         List<String> slots = messages.stream()
-            .flatMap((message) -> Stream.of(message.slot(), message.originalSlot()))
+            .flatMap((message) -> Stream.of(message.slot(), message.originalSlot(),
+                    interruptSlot(message.originalSlot())))
             .distinct()
             .toList();
-        Map<List<String>, String> found = new HashMap<>();
-        session
-            .query(new Sql("select slot, id, queue from " + this.table + " where ").in("slot", slots),
-                    (row) -> Map.entry(List.of(row.getString(1), row.getString(2)), row.getString(3)))
-            .forEach((row) -> found.put(row.getKey(), row.getValue()));
-        return found;
+        Sql sql = new Sql("select slot, id, queue, seq from " + this.table + " where ").in("slot", slots);
+        List<Map.Entry<String, QueuedRow>> rows = session.query(sql, (row) -> Map.entry(row.getString(1),
+                new QueuedRow(row.getString(2), row.getString(3), row.getLong(4))));
+        return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     private Set<RowState> readRows(List<StoredMessage> messages) {

@@ -96,7 +96,7 @@ public final class JdbcTransactionalStore implements TransactionalStore {
 
         this.keys = new KeyTable(tables.prefix() + "KEY", hubId, settings.keyRetention());
         this.messages = new JdbcMessageStore(SqlExecutor.forBackground(database, settings.timeout()),
-                tables.prefix() + "MESSAGE", hubId);
+                tables.prefix() + "MESSAGE", hubId, settings.clock());
         this.entities = new EntityTable(tables.entityTable(), hubId,
                 new RowAddresses(() -> this.messages.longSnapshot() != null));
         this.states = new JdbcEntityStore(database, this.entities, settings.timeout());
