@@ -331,6 +331,8 @@ public final class ProcessHubEndpoint {
      * ({@code pause-messages})
      * @param prefix the beginning of the entities' IDs ({@code erase}, which also takes
      * {@code type}, {@code id} and {@code group})
+     * @param interrupt {@code true} to interrupt the methods of running messages
+     * ({@code discard-message}, {@code discard-messages})
      * @return the result with status 200 if the action has completed or 202 if it has
      * only been accepted, or a problem that explains why it was rejected
      */
@@ -340,7 +342,7 @@ public final class ProcessHubEndpoint {
             @Nullable String force, @Nullable String type, @Nullable String args, @Nullable String tags,
             @Nullable String tag, @Nullable String slot, @Nullable String revision, @Nullable String json,
             @Nullable String search, @Nullable String limit, @Nullable String group, @Nullable String duration,
-            @Nullable String prefix) {
+            @Nullable String prefix, @Nullable String interrupt) {
         if (Dashboard.owns(hub)) {
             return this.dashboard.write(operation);
         }
@@ -349,11 +351,11 @@ public final class ProcessHubEndpoint {
             OperatedHub named = find(hub);
             return named.hub().runAsOperator(AuditTrail.name(context), () -> switch (operation) {
                 case "retry-message" -> new MessageOperations(named).retry(id);
-                case "discard-message" -> new MessageOperations(named).discard(id, slot);
+                case "discard-message" -> new MessageOperations(named).interrupting(interrupt).discard(id, slot);
                 case "retry-dead-letters" -> new MessageOperations(named).retryAll(search, values(context));
                 case "discard-dead-letters" -> new MessageOperations(named).discardAll(search, values(context));
                 case "discard-messages" ->
-                    new MessageOperations(named).discardPending(type, limit, group, search, values(context));
+                    new MessageOperations(named).interrupting(interrupt).discardPending(type, limit, group, search, values(context));
                 case "pause-messages" ->
                     new MessagePauseOperations(named).pause(new MessageSelector(type, limit, group), duration);
                 case "resume-messages" ->
@@ -366,12 +368,12 @@ public final class ProcessHubEndpoint {
             });
         });
         this.audit.write(context, operation, new AuditTrail.ActionParameters(hub, id, member, members, weight, tag,
-                type, search, limit, group, duration, prefix), answer);
+                type, search, limit, group, duration, prefix, interrupt), answer);
         return answer;
     }
 
     /**
-     * Perform an operator action that needs no {@code prefix}.
+     * Perform an operator action that needs no {@code prefix} or {@code interrupt}.
      * @param context the security context
      * @param hub the ID of the hub
      * @param operation the name of the action
@@ -399,7 +401,7 @@ public final class ProcessHubEndpoint {
             @Nullable String slot, @Nullable String revision, @Nullable String json, @Nullable String search,
             @Nullable String limit, @Nullable String group, @Nullable String duration) {
         return act(context, hub, operation, id, member, members, weight, force, type, args, tags, tag, slot, revision,
-                json, search, limit, group, duration, null);
+                json, search, limit, group, duration, null, null);
     }
 
     /**

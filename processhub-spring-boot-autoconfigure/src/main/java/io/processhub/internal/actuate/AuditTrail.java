@@ -39,7 +39,8 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
      */
     public record ActionParameters(String hub, @Nullable String id, @Nullable String member, @Nullable String members,
             @Nullable String weight, @Nullable String tag, @Nullable String type, @Nullable String search,
-            @Nullable String limit, @Nullable String group, @Nullable String duration, @Nullable String prefix) {
+            @Nullable String limit, @Nullable String group, @Nullable String duration, @Nullable String prefix,
+            @Nullable String interrupt) {
 
         private Map<String, @Nullable Object> data() {
             Map<String, @Nullable Object> data = new LinkedHashMap<>();
@@ -55,6 +56,7 @@ public record AuditTrail(ApplicationEventPublisher publisher) {
             data.put("group", this.group);
             data.put("duration", this.duration);
             data.put("prefix", this.prefix);
+            data.put("interrupt", this.interrupt);
             data.values().removeIf(Objects::isNull);
             return data;
         }

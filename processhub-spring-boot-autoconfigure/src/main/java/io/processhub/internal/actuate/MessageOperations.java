@@ -35,8 +35,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.OperationResponseBody;
 import org.springframework.util.StringUtils;
 
-/** Lists, retries and discards the stored messages of a hub for an operator. */
-public record MessageOperations(OperatedHub hub) {
+/**
+ * Lists, retries and discards the stored messages of a hub for an operator.
+ *
+ * @param interrupts whether discarding a running message interrupts its method
+ */
+public record MessageOperations(OperatedHub hub, boolean interrupts) {
 
     private static final String NO_MATCH = "No dead letter matched. Errors that management.endpoint.processhub.show-values hides are not searched; filter those by receiver or method.";
 
@@ -45,6 +49,18 @@ public record MessageOperations(OperatedHub hub) {
     private static final Size BATCH = Size.of("MessageOperations.BATCH", 100);
 
     private static final int MAX_PER_REQUEST = 100_000;
+
+    public MessageOperations(OperatedHub hub) {
+        this(hub, false);
+    }
+
+    /** Apply the request parameter {@code interrupt}. */
+    public MessageOperations interrupting(@Nullable String given) {
+        if (given != null && !given.equals("true") && !given.equals("false")) {
+            throw Query.invalid("interrupt", given, "true or false", "");
+        }
+        return new MessageOperations(this.hub, "true".equals(given));
+    }
 
     /**
      * Some messages, and the value of {@code after} for the next page if there is one.
@@ -166,6 +182,7 @@ public record MessageOperations(OperatedHub hub) {
             String after = null;
             do {
                 MessageStore.Page page = store().list(StoredMessage.Status.PENDING, after, BATCH.get(), filter);
+                requestInterrupts(page.messages());
                 List<StoredMessage> discarded = page.messages().isEmpty() ? List.of()
                         : store().discardUnlocked(page.messages(), delivery.now());
                 discarded.forEach(delivery.incidents()::discarded);
@@ -200,7 +217,10 @@ public record MessageOperations(OperatedHub hub) {
     public Object discard(@Nullable String id, @Nullable String slot) {
         StoredMessage message = require(id, slot);
         if (message.status() == StoredMessage.Status.PENDING) {
-            commit("discard", message, (delivery) -> store().discard(message, delivery.now()));
+            commit("discard", message, (delivery) -> {
+                requestInterrupts(List.of(message));
+                return store().discard(message, delivery.now());
+            });
             this.hub.hub().messages().incidents().discarded(message);
             this.hub.hub().messages().cancellations().announce(Withdrawal.ANY);
             return Map.of("discarded", message.id(), "hint", MAY_BE_RUNNING);
@@ -208,6 +228,13 @@ public record MessageOperations(OperatedHub hub) {
         commit("discard", message, (delivery) -> delivery.commit(List.of(new MessageChange.Consume(message))));
         this.hub.hub().messages().incidents().discarded(message);
         return Map.of("discarded", message.id());
+    }
+
+    /** Precedes the discard, after which the operator could not repeat the request. */
+    private void requestInterrupts(List<StoredMessage> messages) {
+        if (this.interrupts && !messages.isEmpty()) {
+            store().requestInterrupts(messages);
+        }
     }
 
     private static List<MessageChange> revival(StoredMessage dead) {

@@ -295,6 +295,21 @@ class SlowWorkClusterTest {
         Stream.of("single", "grouped").forEach((step) -> result(step).complete(""));
     }
 
+    @Test
+    void operatorInterruptsRunningMessages() {
+        Seen one = watch(this.caller, "one");
+        Seen all = watch(this.caller, "all");
+        String id = this.caller.send(message("one", "one"));
+        this.caller.send(message("all", "all").named("work").inGroup("stuck"));
+        one.expect(Status.RUNNING, "one");
+        all.expect(Status.RUNNING, "all");
+        MessageOperations operations = new MessageOperations(operated()).interrupting("true");
+        operations.discard(id, null);
+        one.expect(Status.CANCELED, "one");
+        operations.discardPending(null, null, "stuck", null, values(true));
+        all.expect(Status.CANCELED, "all");
+    }
+
     /** The median allows for a busy machine. */
     @Test
     void progressAndACancellationArriveWithinASecond() {
