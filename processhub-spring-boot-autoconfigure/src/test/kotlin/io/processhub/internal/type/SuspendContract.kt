@@ -308,12 +308,14 @@ abstract class SuspendContract {
         private val jdbc: JdbcTemplate,
         private val hub: ProcessHubOperations,
         private val nightly: Nightly,
+        private val child: ChildContext<Void>,
     ) : Tally {
 
         @Transactional
         override suspend fun add(n: Int, fail: Boolean): Int {
             delay(1)
             jdbc.update("insert into tally values (?)", withContext(Dispatchers.IO) { n })
+            child.currentWork().publishProgress(n)
             state.set(state.orElse(0) + n)
             return if (fail) throw IOException("failed") else state.get()
         }
