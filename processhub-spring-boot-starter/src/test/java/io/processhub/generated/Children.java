@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 import io.processhub.AlarmListener;
 import io.processhub.ChildContext;
 import io.processhub.ChildProcess;
+import io.processhub.ChildProgress;
 import io.processhub.ChildWork;
 import io.processhub.HubEntity;
 import io.processhub.HubMessage;
@@ -20,6 +22,7 @@ import io.processhub.MessagePostponedException;
 import io.processhub.ProcessHubTemplate;
 import io.processhub.ScheduledRun;
 import io.processhub.State;
+import io.processhub.StateWatch;
 import io.processhub.generated.Journal.Kind;
 import io.processhub.support.Outlasting;
 import org.jspecify.annotations.Nullable;
@@ -284,7 +287,10 @@ final class Children {
 
     }
 
-    /** Publishes the ID of its work until it is canceled, and then commits or throws. */
+    /**
+     * Publishes the ID of its work until it is canceled, and then commits or throws. It
+     * has no transaction, because its wait would take connections from other features.
+     */
     @HubEntity(value = "streaming", idleTimeout = "${test.idle-timeout}")
     static class Streaming implements StreamingApi {
 
@@ -295,20 +301,32 @@ final class Children {
         }
 
         @Override
-        @Transactional
         public void stream(Work work, boolean interrupted) {
             ChildWork current = this.parts.child().currentWork();
             State<History> state = this.parts.state();
-            Runnable change = () -> state.set(state.orElse(History.NONE).with(work));
-            if (interrupted) {
-                change.run();
-            }
-            this.parts.worker().journal().add(Kind.POSTPONED, work.id(), "waits for its cancellation");
-            while (interrupted || !current.isCanceled()) {
+            state.set(state.orElse(History.NONE).with(work));
+            Journal journal = this.parts.worker().journal();
+            journal.add(Kind.POSTPONED, work.id(), "waits for its cancellation");
+            while ((interrupted || !current.isCanceled()) && journal.find(Kind.RELEASED, work.id()).isEmpty()) {
                 current.publishProgress(work.id());
-                Worker.waitIf(true, Duration.ofMillis(20));
+                Worker.waitIf(true, Duration.ofMillis(100));
             }
-            this.parts.worker().perform(work, "streaming", change);
+            this.parts.worker().perform(work, "streaming", () -> {
+            });
+        }
+
+    }
+
+    /**
+     * As a lambda, this would put a type that the previous release lacks into a signature
+     * of {@link Feature}, whose requests that release has to deserialize.
+     */
+    record ProgressRecorder(Journal journal, Work work) implements StateWatch.Listener<ChildProgress<String>> {
+
+        @Override
+        public void onState(Optional<ChildProgress<String>> update) {
+            update.ifPresent((progress) -> this.journal.add(Kind.WATCHED, this.work.id(),
+                    progress.status() + " " + progress.value()));
         }
 
     }

@@ -338,17 +338,15 @@ enum Feature {
 
     /** A watcher follows a message that runs until it is canceled or interrupted. */
     CANCELED_RUNNING_MESSAGES((client, target) -> {
-        Work work = new Work(client.work().id() + "streaming", target.access(), Behavior.INSTANT, 0);
-        // A fault can lose the request for an interrupt, or the canceled attempt.
-        boolean faultless = !client.plan().isDisruptive();
-        boolean interrupt = faultless && client.rounds() % 2 == 0;
+        Work work = new Work(client.work().id() + "streaming", Access.NO_TRANSACTION, Behavior.INSTANT, 0);
+        // A move can end the attempt, and a member that stops can miss its end.
+        boolean calm = client.plan().all(Event.class).stream().allMatch((event) -> event == Event.LONG_SNAPSHOT);
+        boolean interrupt = Math.floorMod(client.plan().seed() + client.rounds(), 2) == 0;
         String end = (interrupt ? "CANCELED " : "COMPLETED ") + work.id();
         client.audit().add(work);
         client.onLastingMember((hub, member) -> {
-            member.watches.put(work.id(),
-                    hub.watchProgress(Children.StreamingApi.class, target.id(), String.class,
-                            (update) -> update.ifPresent((progress) -> member.journal.add(Kind.WATCHED, work.id(),
-                                    progress.status() + " " + progress.value()))));
+            member.watches.put(work.id(), hub.watchProgress(Children.StreamingApi.class, target.id(), String.class,
+                    new Children.ProgressRecorder(member.journal, work)));
             return "";
         });
         Supplier<List<String>> seen = () -> client.journal()
@@ -361,20 +359,26 @@ enum Feature {
                 .toEntity(Children.StreamingApi.class, target.id(), (receiver) -> receiver.stream(work, interrupt))
                 .named("stream")));
             client.await(work + " shows its progress", () -> seen.get().contains("RUNNING " + work.id()));
-        }
-        finally {
             client.retry(Client
                 .run((hub) -> hub.cancelMessage(Children.StreamingApi.class, target.id(), "stream", interrupt)));
+            if (client.plan().has(Event.PARTITION) || client.plan().has(Event.PAUSE)) {
+                // A second instance of the entity may have consumed the message.
+                client.journal().add(Kind.RELEASED, work.id(), "");
+            }
+            client.await("the watcher learns the end of " + work,
+                    () -> calm ? seen.get().contains(end) : !seen.get().getLast().startsWith("RUNNING"));
+            if (calm) {
+                client.audit().expectCommits(work, interrupt ? 0 : 1);
+            }
         }
-        client.await("the watcher learns the end of " + work,
-                () -> faultless ? seen.get().contains(end) : !seen.get().getLast().startsWith("RUNNING"));
-        if (faultless) {
-            client.audit().expectCommits(work, interrupt ? 0 : 1);
+        finally {
+            // A send that has failed may still commit.
+            client.journal().add(Kind.RELEASED, work.id(), "");
+            client.onLastingMember((_, member) -> {
+                member.watches.remove(work.id()).close();
+                return "";
+            });
         }
-        client.onLastingMember((_, member) -> {
-            member.watches.remove(work.id()).close();
-            return "";
-        });
     }),
 
     /** The sender's next message waits for one that is postponed after a commit. */

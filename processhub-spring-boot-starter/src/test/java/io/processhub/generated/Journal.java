@@ -28,6 +28,9 @@ final class Journal {
         /** A receiver has postponed its message, or has begun to hang. */
         POSTPONED,
 
+        /** The test no longer needs a method to wait for its cancellation. */
+        RELEASED,
+
         /** The test has left work for the schedule that the subject names. */
         QUEUED,
 
