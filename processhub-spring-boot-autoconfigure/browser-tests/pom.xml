@@ -84,7 +84,7 @@
 
   <build>
     <plugins>
-      <!-- The tests share the library's harness for JVMs. -->
+      <!-- The tests share the library's harness for JVMs, and the manual's chat. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -98,6 +98,12 @@
               </compileSourceRoots>
               <testIncludes>
                 <include>io/processhub/browser/**/*.java</include>
+                <include>io/processhub/examples/chat/Answer.java</include>
+                <include>io/processhub/examples/chat/Chat.java</include>
+                <include>io/processhub/examples/chat/ChatApi.java</include>
+                <include>io/processhub/examples/chat/ChatApplication.java</include>
+                <include>io/processhub/examples/chat/ChatController.java</include>
+                <include>io/processhub/examples/chat/LanguageModel.java</include>
                 <include>io/processhub/support/FixedPlacement.java</include>
                 <include>io/processhub/support/TestCluster.java</include>
                 <include>io/processhub/support/TestJvm.java</include>

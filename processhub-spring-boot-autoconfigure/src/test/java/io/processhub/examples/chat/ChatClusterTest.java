@@ -50,7 +50,7 @@ class ChatClusterTest {
                     "server.shutdown=immediate", "spring.mvc.async.request-timeout=10m",
                     "processhub.durability.store=jdbc", "test.database=" + H2Databases.url())
             .start(2)) {
-            post(cluster.members().getFirst(), "?question=why");
+            post(cluster.members().getFirst(), "/ask?question=why");
             BlockingQueue<String> first = nextRequest();
             TestMember owner = cluster.awaitActive(ChatApi.class, "7");
             TestMember other = cluster.members().stream().filter((member) -> member != owner).findFirst().orElseThrow();
@@ -75,7 +75,7 @@ class ChatClusterTest {
             assertThat(cluster.messages()).isEmpty();
             assertThat(other.hub().entities(ChatApi.class, Answer.class).find("7")).isEmpty();
 
-            post(other, "?question=how");
+            post(other, "/ask?question=how");
             nextRequest().addAll(List.of("Slow", "ly", END));
             expect(events, "COMPLETED", "Slowly");
             expect(events, "how", "Slowly");
