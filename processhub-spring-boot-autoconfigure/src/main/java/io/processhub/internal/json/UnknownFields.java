@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,7 +45,7 @@ final class UnknownFields {
 
     private final StateTrees trees;
 
-    /** The unknown fields of each object in the known form. */
+    /** The unknown fields of each object in the known form, and of its match. */
     private final IdentityHashMap<JsonNode, Map<String, JsonNode>> fields = new IdentityHashMap<>();
 
     private final List<Match> matches = new ArrayList<>();
@@ -117,6 +118,29 @@ final class UnknownFields {
      * @throws IllegalStateException if the write must be rejected
      */
     void copyTo(JsonNode next) {
+        try {
+            matchState(next);
+        }
+        catch (IllegalStateException ex) {
+            // Similar objects that have exchanged places look like changed ones at first.
+            markExchanged();
+            this.matches.forEach((one) -> this.fields.remove(one.after()));
+            Stream.of(this.matches, this.removed, this.added).forEach(List::clear);
+            matchState(next);
+        }
+        this.matches.forEach((one) -> fieldsOf(one.before()).forEach(one.after().asObject()::putIfAbsent));
+    }
+
+    /** A difference in one field is never a move: a transfer can swap two balances. */
+    private void markExchanged() {
+        Map<Integer, List<JsonNode>> origins = withChanged(this.removed, Match::before);
+        Map<Integer, List<JsonNode>> targets = withChanged(this.added, Match::after);
+        changed().filter((one) -> !equalTo(one.after(), origins).isEmpty() && !equalTo(one.before(), targets).isEmpty())
+            .filter((one) -> differences(one.before(), one.after()).size() > 1)
+            .forEach((one) -> this.replaced.add(one.before()));
+    }
+
+    private void matchState(JsonNode next) {
         match(this.known, next);
         Map<Integer, List<JsonNode>> departed = byContent(this.removed.stream());
         Map<Integer, List<JsonNode>> arrived = byContent(this.added.stream());
@@ -124,7 +148,6 @@ final class UnknownFields {
                 - equalTo(object, departed).size();
         rejectReplacements(surplus);
         matchMoves(surplus);
-        this.matches.forEach((one) -> fieldsOf(one.before()).forEach(one.after().asObject()::putIfAbsent));
     }
 
     private void match(JsonNode before, JsonNode after) {
@@ -133,8 +156,9 @@ final class UnknownFields {
         if (before.isArray() && after.isArray()) {
             matchElements(before, after);
         }
-        else if (objects && !isReplaced(before, after)) {
+        else if (objects && (areEqual(before, after) || !isReplaced(before, after))) {
             this.matches.add(new Match(before, after));
+            this.fields.put(after, fieldsOf(before));
             namesOf(before, after).forEach((name) -> match(before.path(name), after.path(name)));
         }
         else {
@@ -151,9 +175,10 @@ final class UnknownFields {
         // Unrelated objects often leave the same optional field unset.
         List<String> set = own.stream().filter(before::hasNonNull).toList();
         List<String> compared = (set.size() > 1) ? set : own;
-        boolean differs = idOf(before).isPresent() ? !idOf(before).equals(idOf(after)) : compared.size() > 1
-                && compared.stream().noneMatch((name) -> areEqual(before.path(name), after.path(name)));
-        return differs && before != this.known || this.trees.classOf(before) != this.trees.classOf(after);
+        boolean differs = idOf(before).isPresent() ? !idOf(before).equals(idOf(after))
+                : compared.size() > 1 && differences(before, after).containsAll(compared);
+        return differs && before != this.known || this.replaced.contains(before)
+                || this.trees.classOf(before) != this.trees.classOf(after);
     }
 
     private void matchElements(JsonNode before, JsonNode after) {
@@ -188,17 +213,8 @@ final class UnknownFields {
     }
 
     private void matchMoves(ToIntFunction<JsonNode> surplus) {
-        List<Match> changed = this.matches.stream()
-            .filter((one) -> this.trees.classOf(one.before()) != Map.class && !areEqual(one.before(), one.after()))
-            .toList();
-        Map<Integer, List<JsonNode>> origins = byContent(
-                Stream.concat(this.removed.stream(), changed.stream().map(Match::before)));
+        Map<Integer, List<JsonNode>> origins = withChanged(this.removed, Match::before);
         origins.replaceAll((_, equal) -> variants(equal));
-        for (Match one : changed) {
-            reject(equalTo(one.after(), origins).stream()
-                .anyMatch((origin) -> !valuesWithin(origin).equals(valuesWithin(one.before()))), one.before(),
-                    "has a change that could also be a move");
-        }
         Set<JsonNode> moved = Collections.newSetFromMap(new IdentityHashMap<>());
         for (JsonNode object : List.copyOf(this.added)) {
             List<JsonNode> sources = equalTo(object, origins);
@@ -210,6 +226,24 @@ final class UnknownFields {
                 JsonTrees.addObjects(object, moved);
             }
         }
+        for (Match one : changed().toList()) {
+            reject(equalTo(one.after(), origins).stream()
+                .anyMatch((origin) -> !valuesWithin(origin).equals(valuesWithin(one.after()))), one.before(),
+                    "has a change that could also be a move");
+        }
+    }
+
+    private Stream<Match> changed() {
+        return this.matches.stream()
+            .filter((one) -> this.trees.classOf(one.before()) != Map.class && !areEqual(one.before(), one.after()));
+    }
+
+    private Map<Integer, List<JsonNode>> withChanged(List<JsonNode> objects, Function<Match, JsonNode> side) {
+        return byContent(Stream.concat(objects.stream(), changed().map(side)));
+    }
+
+    private List<String> differences(JsonNode one, JsonNode other) {
+        return namesOf(one, other).filter((name) -> !areEqual(one.path(name), other.path(name))).toList();
     }
 
     private void reject(boolean condition, JsonNode part, String problem) {

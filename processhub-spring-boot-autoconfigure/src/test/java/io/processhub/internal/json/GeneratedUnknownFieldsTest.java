@@ -1,6 +1,7 @@
 package io.processhub.internal.json;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
  * Edits a state as the newer release would, so that each object carries its own secret.
@@ -75,6 +77,32 @@ class GeneratedUnknownFieldsTest {
             ObjectNode object = model.within(model.random.nextInt(LIST));
             object.put("a", 1 - object.path("a").asInt());
             assertKept(stored, model.state());
+        });
+    }
+
+    @Test
+    void similarObjectsCanExchangePlacesUnlessTheyDifferInOneField() {
+        Seeds.run(200, (seed) -> {
+            Model model = new Model(seed);
+            int objects = model.random.nextInt(2, SLOTS);
+            boolean oneField = model.random.nextBoolean();
+            for (int slot = 0; slot < objects; slot++) {
+                ObjectNode object = model.create(1, () -> 0).put("@type", "GeneratedUnknownFieldsTest$Wrapper");
+                object.remove("id");
+                model.slots[slot] = object.put("a", model.unique()).put("b", oneField ? 0 : model.unique());
+            }
+            Collections.shuffle(Arrays.asList(model.slots), model.random);
+            JsonNode stored = model.state();
+            @Nullable ObjectNode[] before = model.slots.clone();
+            Collections.shuffle(Arrays.asList(model.slots), model.random);
+            boolean exchanged = IntStream.range(0, LIST)
+                .anyMatch((i) -> before[i] != null && model.slots[i] != null && !before[i].equals(model.slots[i]));
+            if (oneField && exchanged) {
+                assertThatThrownBy(() -> assertKept(stored, model.state())).isInstanceOf(ChildStateException.class);
+            }
+            else {
+                assertKept(stored, model.state());
+            }
         });
     }
 
@@ -220,6 +248,9 @@ class GeneratedUnknownFieldsTest {
     }
 
     record Branch(int id, int a, int b, Part inner) implements Part {
+    }
+
+    record Wrapper(int a, int b, Part inner) implements Part {
     }
 
     record Leaf(int a, int b) implements Part {

@@ -32,6 +32,10 @@ class UnknownFieldsTest {
 
     private static final ChildKey KEY = ChildKey.of("a");
 
+    private static final String BONN = "{'street':'A','city':'Bonn','country':'DE','x':1}";
+
+    private static final String KIEL = "{'street':'B','city':'Kiel','country':'DE','x':2}";
+
     /** Each row has the stored value, what the older release sets, and the result. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -43,6 +47,8 @@ class UnknownFieldsTest {
             {one:{v:1,x:1}}                    | {n:1}                     | {n:1}
             {one:{v:1,x:1}}                    | {list:[{v:1}]}            | {list:[{v:1,x:1}]}
             {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{b:{v:3}}}           | {map:{b:{v:3,x:2}}}
+            {map:{a:{v:1,x:1},b:{v:2,x:2}}}    | {map:{c:{v:1},b:{v:2}}}   | {map:{c:{v:1,x:1},b:{v:2,x:2}}}
+            {map:{a:{v:1,x:1},b:{v:2,x:1}}}    | {map:{a:{v:2},b:{v:1}}}   | {map:{a:{v:2,x:1},b:{v:1,x:1}}}
             {map:{a:{v:1,x:1}}}                | {map:{}}                  | {map:{}}
             {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2},{v:3},{v:1}]} | {list:[{v:2,x:2},{v:3},{v:1,x:1}]}
             {list:[{v:1,x:1},{v:2,x:2}]}       | {list:[{v:2}]}            | {list:[{v:2,x:2}]}
@@ -169,6 +175,38 @@ class UnknownFieldsTest {
         assertThat(write(stored, new Gate(new Pass("1", "Anne", "renamed")))).contains("\"pin\":1234");
         String sparse = "{'pass':{'number':'1','holder':null,'note':null,'pin':1234}}";
         assertThat(write(sparse, new Gate(new Pass("2", "Ann", null)))).contains("\"pin\":1234");
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "2,Ann,", "1,Bob,", "1,,", "1,Ann,new" })
+    void oneFieldCanChangeBesideANullField(String number, @Nullable String holder, @Nullable String note) {
+        Gate next = new Gate(new Pass(number, holder, note));
+        assertThat(write("{'pass':{'number':'1','holder':'Ann','note':null,'x':1}}", next)).contains("\"x\":1");
+        assertThat(write("{'pass':{'number':'1','holder':null,'note':null,'x':1}}", next)).contains("\"x\":1");
+    }
+
+    @Test
+    void similarObjectsKeepTheirFieldsInASwap() {
+        String stored = "{'billing':" + BONN + ",'shipping':" + KIEL + "}";
+        assertThat(write(stored, new Order(new Address("B", "Kiel", "DE"), new Address("A", "Bonn", "DE"))))
+            .isEqualTo(("{'billing':" + KIEL + ",'shipping':" + BONN + "}").replace('\'', '"'));
+    }
+
+    @Test
+    void moveThatCouldBeACopyAndAChangeIsRejected() {
+        Order next = new Order(new Address("B", "Kiel", "DE"), new Address("A", "Bonn", "DE"));
+        assertThatThrownBy(() -> write("{'billing':" + BONN + ",'shipping':null}", next))
+            .hasMessageContaining("state.billing was copied");
+    }
+
+    @Test
+    void swapOfObjectsOrOfTheirPartsIsRejectedOnlyIfTheResultsDiffer() {
+        String stored = "{'all':{'a':{'billing':" + BONN + ",'shipping':null,'y':1},'b':{'billing':" + KIEL
+                + ",'shipping':null,'y':2}}}";
+        Orders swapped = new Orders(Map.of("a", new Order(new Address("B", "Kiel", "DE"), null), "b",
+                new Order(new Address("A", "Bonn", "DE"), null)));
+        assertThatThrownBy(() -> write(stored, swapped)).hasMessageContaining("could also be a move");
+        assertThat(write(stored.replace("'y':2", "'y':1"), swapped).replace('"', '\'')).contains(BONN, KIEL);
     }
 
     @Test
@@ -348,6 +386,15 @@ class UnknownFieldsTest {
     }
 
     record Pass(String number, @Nullable String holder, @Nullable String note) {
+    }
+
+    record Address(String street, String city, String country) {
+    }
+
+    record Order(Address billing, @Nullable Address shipping) {
+    }
+
+    record Orders(Map<String, Order> all) {
     }
 
     record Gate(Pass pass) {
