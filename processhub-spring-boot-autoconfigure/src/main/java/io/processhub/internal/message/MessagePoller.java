@@ -179,7 +179,8 @@ public final class MessagePoller implements DueWork.Source {
             if (Time.hasPassed(end)) {
                 return;
             }
-            store.readLane(flow.lane(), -1, PAGE.get())
+            store.readLanes(List.of(new MessageStore.LaneRange(flow.lane(), -1, PAGE.get())))
+                .getFirst()
                 .stream()
                 .filter((message) -> Lane.timeOf(message.position()) <= now)
                 .map(MessageStore.InLane::receiver)

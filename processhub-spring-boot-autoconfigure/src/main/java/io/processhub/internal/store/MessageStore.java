@@ -95,10 +95,10 @@ public interface MessageStore {
     /** Return the lanes of a receiver's due messages, oldest first. */
     List<Lane> lanesOf(ChildKey receiver, long now);
 
-    /** Return the messages of a lane after a position, whether or not they are due. */
-    List<InLane> readLane(Lane lane, long after, int limit);
-
-    /** Read several lanes with a shared query, and return one page for each. */
+    /**
+     * Read lanes with a shared query, and return one page for each. A page includes the
+     * messages that are not due yet.
+     */
     List<List<InLane>> readLanes(List<LaneRange> ranges);
 
     /** Return any message of a lane. */

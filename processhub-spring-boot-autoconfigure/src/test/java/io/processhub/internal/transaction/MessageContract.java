@@ -375,8 +375,9 @@ abstract class MessageContract {
         this.receiver.awaitState(1L, 2L);
         MessageStore store = database().messages();
         Lane lane = store.laneOf("durable", HubMessage.Priority.NORMAL, group);
-        List<MessageStore.InLane> rows = store.readLane(lane, -1, 10);
-        assertThat(store.readLane(lane, rows.get(1).position(), 3)).isEqualTo(rows.subList(2, 5));
+        List<MessageStore.InLane> rows = store.readLanes(List.of(new MessageStore.LaneRange(lane, -1, 10))).getFirst();
+        assertThat(store.readLanes(List.of(new MessageStore.LaneRange(lane, rows.get(1).position(), 3))).getFirst())
+            .isEqualTo(rows.subList(2, 5));
         assertThat(store.readLanes(List.of(new MessageStore.LaneRange(lane, rows.get(1).position(), 3),
                 new MessageStore.LaneRange(lane, rows.getLast().position(), 3),
                 new MessageStore.LaneRange(lane, -1, 1))))
@@ -385,7 +386,7 @@ abstract class MessageContract {
                 store.list(StoredMessage.Status.PENDING, null, 2, (message) -> message.lane().equals(lane)).messages(),
                 1))
             .isEqualTo(2);
-        assertThat(store.readLane(lane, -1, 10)).hasSize(4);
+        assertThat(store.readLanes(List.of(new MessageStore.LaneRange(lane, -1, 10))).getFirst()).hasSize(4);
         this.cluster.clock().advance(Duration.ofSeconds(30));
         this.receiver.awaitState(1L, 2L, 12L, 13L, 14L, 15L, 16L);
     }

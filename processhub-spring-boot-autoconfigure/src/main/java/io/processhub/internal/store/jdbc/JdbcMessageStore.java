@@ -726,19 +726,10 @@ final class JdbcMessageStore implements MessageStore {
     }
 
     @Override
-    public List<InLane> readLane(Lane lane, long after, int limit) {
-        return readLane("select receiver, poll_at from " + this.table, lane, after, limit,
-                (row) -> new InLane(ChildKey.of(row.getString(1)), row.getLong(2)));
-    }
-
-    @Override
     public @Nullable StoredMessage findIn(Lane lane) {
-        return readLane(this.select, lane, -1, 1, JdbcMessageStore::read).stream().findFirst().orElse(null);
-    }
-
-    private <T> List<T> readLane(String from, Lane lane, long after, int limit, SqlSession.RowReader<T> reader) {
-        return this.executor
-            .execute((session) -> query(session, lanePage(session, from, new LaneRange(lane, after, limit)), reader));
+        List<StoredMessage> first = this.executor.execute((session) -> query(session,
+                lanePage(session, this.select, new LaneRange(lane, -1, 1)), JdbcMessageStore::read));
+        return first.isEmpty() ? null : first.getFirst();
     }
 
     @Override

@@ -177,7 +177,8 @@ class MillionRowsTest {
         operations.put("poll due messages", () -> store.messages()
             .findDue(1_500_000, new MessageStore.Due(ChildKey.of("r"), 1_200_000, 0, 0, Lane.NONE), 500));
         operations.put("read a lane and the pauses", () -> {
-            store.messages().readLane(new Lane(TextDigest.hex("hub", "PENDING")), 1_200_000, 65);
+            Lane lane = new Lane(TextDigest.hex("hub", "PENDING"));
+            store.messages().readLanes(List.of(new MessageStore.LaneRange(lane, 1_200_000, 65)));
             store.messages().pauses().fingerprint(1);
         });
         operations.put("look up and purge keys", () -> {
