@@ -781,32 +781,29 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     /**
-     * Acknowledge a deletion once a crash cannot bring the entity back. Other work that
-     * has deleted it must not time out, because its own changes are committed. A call
-     * therefore waits for at most half of its remaining time.
+     * Acknowledge a deletion once a crash cannot bring the entity back. Another call that
+     * has deleted it must not time out, because its own changes are committed, so it
+     * waits for at most half of its remaining time. A message has no caller, and its row
+     * was deleted with the entity, so there is no acknowledgment to delay.
      */
     @Override
     public void reply(MailboxWork work, CallResult result) {
         CompletableFuture<Boolean> pending = this.deletion;
-        if (pending == null || result instanceof CallResult.Failed) {
+        if (pending == null || result instanceof CallResult.Failed || !(work instanceof IncomingCall call)) {
             work.reply(result);
         }
-        else if (work instanceof IncomingCall call && call.command() == HubCommand.DELETE) {
+        else if (call.command() == HubCommand.DELETE) {
             pending.thenAcceptAsync(
                     (recorded) -> call.reply(recorded ? result
                             : CallResult.Failed.of(ChildCallException.Reason.CHILD_STOPPED,
                                     "the deletion was not confirmed, because the entity's range ended on this member")),
                     pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
         }
-        else if (work instanceof IncomingCall call) {
+        else {
             pending.copy()
                 .completeOnTimeout(false, (call.deadline() - Time.nanos()) / 2, TimeUnit.NANOSECONDS)
                 .thenRunAsync(() -> call.reply(result),
                         pending.isDone() ? Runnable::run : Threads.virtual("processhub-confirm")::start);
-        }
-        else {
-            pending.copy().completeOnTimeout(false, 1, TimeUnit.SECONDS).join();
-            work.reply(result);
         }
     }
 

@@ -36,6 +36,7 @@ import io.processhub.internal.entity.Reactivation;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.map.StateKey;
 import io.processhub.internal.hub.LocalHub;
+import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.transaction.UnitOfWork;
@@ -177,6 +178,28 @@ class EntityLifeClusterTest {
                 await().during(Duration.ofMillis(1500)).until(() -> !reply.isDone());
             });
             assertThat(reply).succeedsWithin(TestApplications.LONG).isEqualTo(true);
+        }
+    }
+
+    @Tag("long")
+    @Test
+    void messageDeletesItsReceiverHoweverLongTheListOfItsRangeTakes() {
+        try (Trial trial = new Trial(Disturbance.MOVE)) {
+            trial.start();
+            String witness = trial.create(Activity.SCHEDULED);
+            String id = trial.create(Activity.DELETED);
+            trial.awaitTicks(id, 2);
+            MessageDelivery delivery = trial.victim().bean(LocalHub.class).messages();
+
+            whileListIsBlocked(trial, id, () -> {
+                trial.victim().hub().send(HubMessage.toEntity(TickerApi.class, id, (ticker) -> ticker.deleteSelf()));
+                await().during(Duration.ofSeconds(10))
+                    .until(() -> delivery.count(MessageDelivery.Event.DELIVERED).sum() == 1);
+            });
+            trial.cluster.leave(trial.victim());
+
+            trial.awaitTicks(witness, 20);
+            assertThat(trial.stored(TickerApi.class, id)).isEmpty();
         }
     }
 
