@@ -135,6 +135,11 @@ public class Execution implements AutoCloseable {
         return owner().monitor().watch(owner().key(), this.operation);
     }
 
+    /** Return whether an interrupt may come from the child's stop. */
+    protected boolean isStopping() {
+        return false;
+    }
+
     /** Return the timeout for {@link Step#TIMEOUT}, if there is one. */
     protected @Nullable Duration timeout() {
         return null;
@@ -145,7 +150,7 @@ public class Execution implements AutoCloseable {
     }
 
     final ExecutionMonitor.Deadline interruptAfter(@Nullable Duration timeout) {
-        this.deadline = owner().monitor().interruptAfter(timeout);
+        this.deadline = owner().monitor().interruptAfter(timeout, this::isStopping);
         ThreadContext.current().withTimeout(this.deadline).bind();
         interruptibleBy(this.deadline::interruptNow);
         return this.deadline;

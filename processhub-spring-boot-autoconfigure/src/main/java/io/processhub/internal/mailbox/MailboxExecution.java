@@ -87,9 +87,14 @@ abstract sealed class MailboxExecution extends Execution permits CallExecution, 
      * work does not wait for the store while its child stops.
      */
     private void clearInterrupt() {
-        if (this.failure == null || !this.callee.mailbox().isClosed()) {
+        if (this.failure == null || !isStopping()) {
             Thread.interrupted();
         }
+    }
+
+    @Override
+    protected boolean isStopping() {
+        return this.callee.mailbox().isClosed();
     }
 
     private void abort(Throwable ex) {

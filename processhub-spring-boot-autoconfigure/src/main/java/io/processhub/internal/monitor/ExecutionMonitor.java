@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 import io.processhub.ChildKey;
@@ -108,12 +109,13 @@ public final class ExecutionMonitor {
      * Interrupt the current thread each time that a timeout elapses, until the returned
      * handle is closed.
      * @param timeout the timeout, or {@code null} to interrupt only on request
+     * @param stopping whether the thread's child is stopping, which also interrupts it
      */
-    public Deadline interruptAfter(@Nullable Duration timeout) {
+    public Deadline interruptAfter(@Nullable Duration timeout, BooleanSupplier stopping) {
         if (timeout == null) {
-            return new Deadline(Long.MAX_VALUE);
+            return new Deadline(Long.MAX_VALUE, stopping);
         }
-        Deadline deadline = new Deadline(timeout.toNanos());
+        Deadline deadline = new Deadline(timeout.toNanos(), stopping);
         this.deadlines.add(deadline);
         return deadline;
     }
@@ -213,6 +215,11 @@ public final class ExecutionMonitor {
 
         private final long timeout;
 
+        private final BooleanSupplier stopping;
+
+        /** A requested interrupt is never withdrawn, because it is not repeated. */
+        private boolean renewable;
+
         private long since = ExecutionMonitor.this.clock.nanos();
 
         /** Since when a transaction has been ending, if one is. */
@@ -229,8 +236,10 @@ public final class ExecutionMonitor {
 
         private boolean closed;
 
-        private Deadline(long timeout) {
+        private Deadline(long timeout, BooleanSupplier stopping) {
             this.timeout = timeout;
+            this.stopping = stopping;
+            this.renewable = timeout != Long.MAX_VALUE;
         }
 
         private synchronized void check() {
@@ -254,6 +263,7 @@ public final class ExecutionMonitor {
 
         /** Interrupt the code once, as soon as no transaction is beginning or ending. */
         public synchronized void interruptNow() {
+            this.renewable = false;
             this.requested = true;
             check();
         }
@@ -274,6 +284,28 @@ public final class ExecutionMonitor {
             if (this.requested) {
                 check();
             }
+        }
+
+        @Override
+        public void renew() {
+            // A stop is checked last, so that its interrupt cannot be lost in between.
+            if (withdrawInterrupt() && this.stopping.getAsBoolean()) {
+                this.thread.interrupt();
+            }
+        }
+
+        private synchronized boolean withdrawInterrupt() {
+            if (!this.exceeded || !isRenewable() || !Thread.interrupted()) {
+                return false;
+            }
+            this.renewable = false;
+            this.since = ExecutionMonitor.this.clock.nanos();
+            return true;
+        }
+
+        @Override
+        public synchronized boolean isRenewable() {
+            return this.renewable && !this.closed;
         }
 
         @Override

@@ -7,6 +7,27 @@ public interface CodeTimeout {
     CodeTimeout FIXED = new CodeTimeout() {
     };
 
+    /** Report that the code on the current thread is about to use a database. */
+    static void beforeSql() {
+        CodeTimeout timeout = ThreadContext.current().timeout();
+        if (timeout != null) {
+            timeout.renew();
+        }
+    }
+
+    /**
+     * Replace an interrupt that the code has outlasted with another whole timeout, so
+     * that the code can store its result. This happens only once, so that a loop still
+     * ends. Called by the code's thread.
+     */
+    default void renew() {
+    }
+
+    /** Return whether {@link #renew()} can still have an effect. */
+    default boolean isRenewable() {
+        return false;
+    }
+
     /**
      * Give the end of a transaction a whole timeout of its own, until the result is run.
      */

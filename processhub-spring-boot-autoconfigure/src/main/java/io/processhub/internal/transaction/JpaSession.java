@@ -4,7 +4,9 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
 
@@ -59,18 +61,24 @@ final class JpaSession {
      * its connection to the pool.
      */
     void listen(Runnable beforeStatement, Runnable beforeRelease) {
+        listen(Map.of("jdbcExecuteStatementStart", beforeStatement, "jdbcExecuteBatchStart", beforeStatement,
+                "jdbcConnectionReleaseStart", beforeRelease));
+    }
+
+    /** Register a callback that precedes each step in which Hibernate may do I/O. */
+    void beforeUse(Runnable callback) {
+        listen(Map.of("jdbcConnectionAcquisitionStart", callback, "jdbcPrepareStatementStart", callback,
+                "jdbcExecuteStatementStart", callback, "jdbcExecuteBatchStart", callback));
+    }
+
+    private void listen(Map<String, Runnable> callbacks) {
         if (LISTENER == null || !isHibernate()) {
             return;
         }
         Object listeners = Array.newInstance(LISTENER, 1);
         Array.set(listeners, 0, Proxy.newProxyInstance(LISTENER.getClassLoader(), new Class<?>[] { LISTENER },
                 (_, method, arguments) -> {
-                    switch (method.getName()) {
-                        case "jdbcExecuteStatementStart", "jdbcExecuteBatchStart" -> beforeStatement.run();
-                        case "jdbcConnectionReleaseStart" -> beforeRelease.run();
-                        default -> {
-                        }
-                    }
+                    Optional.ofNullable(callbacks.get(method.getName())).ifPresent(Runnable::run);
                     return ReflectionUtils.isObjectMethod(method) ? method.invoke(this, arguments) : null;
                 }));
         ReflectionUtils.invokeMethod(

@@ -32,6 +32,7 @@ import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.ThrowingConsumer;
 
 /**
  * The hub's use of the connection of one of a child's Spring transactions. Used by that
@@ -175,14 +176,45 @@ final class TransactionConnection implements TransactionSynchronization {
     }
 
     private void joinAtFirstUse(ConnectionHolder holder) {
+        beforeUse(holder, (handle) -> {
+            if (!this.resolved) {
+                // Fetch the connection first, so that a failure arrives as it would
+                // without the hub.
+                handle.getConnection().getMetaData();
+                join();
+            }
+        });
+    }
+
+    /**
+     * Report the statements of a transaction that has just begun, on any database, to the
+     * thread's timeout. Never throws.
+     */
+    static void reportStatements() {
+        CodeTimeout timeout = ThreadContext.current().timeout();
+        if (timeout == null || !timeout.isRenewable()) {
+            return;
+        }
+        try {
+            List<Object> resources = Objects.requireNonNullElse(ThreadTransactions.resources(), List.of());
+            Optional.ofNullable(JpaSession.among(resources)).ifPresent((jpa) -> jpa.beforeUse(CodeTimeout::beforeSql));
+            for (Object resource : resources) {
+                if (resource instanceof ConnectionHolder holder) {
+                    beforeUse(holder, (_) -> CodeTimeout.beforeSql());
+                }
+            }
+        }
+        catch (RuntimeException ex) {
+            log.debug("Failed to observe the statements of a transaction.", ex);
+        }
+    }
+
+    private static void beforeUse(ConnectionHolder holder, ThrowingConsumer<ConnectionHandle> action) {
         ConnectionHandle handle = Objects.requireNonNull(holder.getConnectionHandle());
         Object observed = Proxy.newProxyInstance(ConnectionProxy.class.getClassLoader(),
                 new Class<?>[] { ConnectionProxy.class }, (proxy, method, arguments) -> {
-                    if (!this.resolved && FIRST_USE.contains(method.getName())) {
-                        // Fetch the connection first, so that a failure arrives as it
-                        // would without the hub.
-                        handle.getConnection().getMetaData();
-                        join();
+                    if (FIRST_USE.contains(method.getName())) {
+                        action.acceptWithException(handle);
                     }
                     return switch (method.getName()) {
                         case "equals" -> proxy == arguments[0];

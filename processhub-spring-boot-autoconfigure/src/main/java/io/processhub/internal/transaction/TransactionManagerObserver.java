@@ -147,6 +147,7 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
                 beginWait();
                 Optional.ofNullable(ThreadContext.current().timeout()).ifPresent(CodeTimeout::pause);
             }
+            CodeTimeout.beforeSql();
         }
 
         private synchronized void beginWait() {
@@ -193,6 +194,9 @@ public final class TransactionManagerObserver implements BeanPostProcessor, Conn
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             try {
                 join(transaction, failure);
+                if (failure == null && transaction.isNewTransaction()) {
+                    TransactionConnection.reportStatements();
+                }
             }
             finally {
                 Optional.ofNullable(ThreadContext.current().timeout()).ifPresent(CodeTimeout::resume);

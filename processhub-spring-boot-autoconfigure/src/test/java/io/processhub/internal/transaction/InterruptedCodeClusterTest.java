@@ -82,6 +82,16 @@ class InterruptedCodeClusterTest {
             .send(to.message((a) -> a.wakeAt(Instant.EPOCH, inOwnTransaction(work))))));
         cases.add(begin("call", "ordinary", Outlasting.JOIN, (to, work) -> Thread
             .startVirtualThread(new FutureTask<>(() -> to.call().transactional(script(work::accept))))));
+        Consumer<Bean> sql = (a) -> {
+            a.jdbc().execute("select pg_sleep(0.05)");
+            a.insert(1);
+        };
+        BiConsumer<Handle, Consumer<Bean>> plain = (to, work) -> this.cluster.hub().send(to.message(work::accept));
+        cases.add(beginWithJoin("SQL in the same transaction", "durable", this::send, sql));
+        cases.add(beginWithJoin("SQL without a state", "stateless", this::send, sql));
+        cases.add(beginWithJoin("SQL in a new transaction", "durable", plain,
+                (a) -> a.transaction(Propagation.REQUIRED, (_) -> sql.accept(a))));
+        cases.add(beginWithJoin("SQL without a transaction", "durable", plain, sql));
         for (Case each : cases) {
             // On a busy machine, an attempt can time out before it reaches its wait.
             this.cluster.advanceUntil(() -> each.returns().get() > 0);
@@ -101,6 +111,17 @@ class InterruptedCodeClusterTest {
             }
             a.hub().send(begun.child().message(Bean::amounts));
             beforeCommit(() -> a.jdbc().execute("select pg_sleep(0.05)"));
+            begun.returns().incrementAndGet();
+        });
+        return begun;
+    }
+
+    private Case beginWithJoin(String name, String type, BiConsumer<Handle, Consumer<Bean>> trigger,
+            Consumer<Bean> rest) {
+        Case begun = new Case(name, this.cluster.create(type), new AtomicInteger());
+        trigger.accept(begun.child(), (a) -> {
+            Outlasting.JOIN.awaitInterrupt();
+            rest.accept(a);
             begun.returns().incrementAndGet();
         });
         return begun;
@@ -153,14 +174,15 @@ class InterruptedCodeClusterTest {
         Handle other = this.cluster.create("serial");
         CompletableFuture<Boolean> response = new CompletableFuture<>();
         send(other, (_) -> response.join());
-        Consumer<Bean> sql = (a) -> a.jdbc().execute("select pg_sleep(5)");
+        Consumer<Bean> sql = (a) -> a.jdbc().execute("select pg_sleep(600)");
         List<Handle> receivers = Stream.generate(() -> this.cluster.create("durable")).limit(3).toList();
         send(receivers.get(0), onceAfterJoin(sql));
         Map.of(receivers.get(1), onceAfterJoin((a) -> a.transaction(Propagation.REQUIRED, (_) -> sql.accept(a))),
                 receivers.get(2), onceAfterJoin((_) -> other.call().amounts()))
             .forEach((to, work) -> this.cluster.hub().send(to.message(work::accept)));
         String cause = "interrupted after its timeout of 4000 ms (processhub.messages.receivers.<name>.timeout)";
-        for (Handle to : receivers) {
+        // The call fails first, because the statements get another timeout.
+        for (Handle to : receivers.reversed()) {
             await().untilAsserted(() -> assertThat(this.cluster.jdbc()
                 .queryForObject("select last_error from PROCESSHUB_MESSAGE where receiver = ?", String.class, to.id()))
                 .contains(cause));

@@ -18,6 +18,7 @@ import com.zaxxer.hikari.pool.HikariPool;
 import com.zaxxer.hikari.util.ConcurrentBag;
 import com.zaxxer.hikari.util.ConcurrentBag.IConcurrentBagEntry;
 import io.processhub.internal.runtime.BackgroundScope;
+import io.processhub.internal.runtime.CodeTimeout;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.time.Time;
 import org.jspecify.annotations.Nullable;
@@ -307,6 +308,7 @@ final class HikariReserve implements AutoCloseable {
 
         @Override
         public Object remove(int index) {
+            CodeTimeout.beforeSql();
             BackgroundScope work = BackgroundScope.current();
             if (work != null && index < Integer.MAX_VALUE - 1) {
                 // Another thread was quicker to mark the previous entry.
