@@ -275,8 +275,15 @@ final class Children {
         @Override
         @Transactional
         public void outlast(Work work, Outlasting way) {
+            // The interrupt is pending at either the first statement or the commit.
+            boolean waitsFirst = way == Outlasting.JOIN;
+            if (waitsFirst) {
+                way.awaitInterrupt();
+            }
             this.worker.perform(work, "outlasting", () -> this.state.set(this.state.orElse(History.NONE).with(work)));
-            way.awaitInterrupt();
+            if (!waitsFirst) {
+                way.awaitInterrupt();
+            }
         }
 
     }
