@@ -109,9 +109,6 @@ final class MessageCommits implements MessageOutbox {
                     && message.status() == StoredMessage.Status.PENDING && message.dueAt() <= this.inboxes.now()) {
                 announce(noticeOf(message));
             }
-            else if (change instanceof MessageChange.Restore(StoredMessage message)) {
-                this.inboxes.store().restored(message);
-            }
         }
     }
 

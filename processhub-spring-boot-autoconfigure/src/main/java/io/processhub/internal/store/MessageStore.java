@@ -115,12 +115,6 @@ public interface MessageStore {
     void retryAt(StoredMessage message, long time, int attempts, String error);
 
     /**
-     * Record that a {@link MessageChange.Restore} has committed, so that queries look at
-     * the message's position again. Does not block.
-     */
-    void restored(StoredMessage message);
-
-    /**
      * Return the messages whose time has come, oldest first, beginning after one that was
      * returned earlier.
      */

@@ -273,6 +273,7 @@ final class JdbcMessageStore implements MessageStore {
                     .toList(),
                 new Sql(""));
         List<String> deadLetters = new ArrayList<>();
+        List<InboxQueries.Restored> restored = new ArrayList<>();
         List<List<Object>> rows = new ArrayList<>();
         for (StoredMessage message : messages) {
             Long sequence = sequences.get(RowState.position(message));
@@ -282,6 +283,7 @@ final class JdbcMessageStore implements MessageStore {
                 }
                 rows.add(new ArrayList<>(values(message)));
                 rows.getLast().add(sequence);
+                restored.add(new InboxQueries.Restored(message, inbox(message.receiver()), sequence));
             }
         }
         if (!deadLetters.isEmpty()) {
@@ -289,14 +291,7 @@ final class JdbcMessageStore implements MessageStore {
         }
         if (!rows.isEmpty()) {
             session.update(session.dialect().upsert(this.table, COLUMNS_AND_SEQUENCE, rows));
-        }
-    }
-
-    @Override
-    public void restored(StoredMessage message) {
-        InboxQueries known = this.queries.get();
-        if (known != null) {
-            known.restored(inbox(message.receiver()), queue(Status.PENDING), message.readyAt());
+            queries(session).addMarkers(session, this.hubId, queue(Status.PENDING), restored);
         }
     }
 
@@ -447,7 +442,8 @@ final class JdbcMessageStore implements MessageStore {
 
     /**
      * Delete some compensated and discarded messages and ended pauses from before a time,
-     * and some names whose running copy no longer exists. Return whether more may remain.
+     * some names whose running copy no longer exists, and some obsolete markers of
+     * restored messages. Return whether more may remain.
      */
     boolean purge(SqlSession session, long before) throws SQLException {
         String expired = "queue = ? and ready_at < ?";
@@ -460,11 +456,13 @@ final class JdbcMessageStore implements MessageStore {
                 new Sql("queue = ? and (select id from " + this.table + " running where running.slot = concat(m.slot, '"
                         + StoredMessage.RUNNING + "')) is null and (sender <> '' or (select id from " + this.table
                         + " dead where dead.slot = m.id) is null)", this.startedQueue));
-        if (!waits && names < PURGE_SIZE.get()) {
+        Sql obsolete = queries(session).obsoleteMarkers(queue(Status.PENDING));
+        int markers = (waits || obsolete == null) ? 0 : purge(session, obsolete);
+        if (!waits && names < PURGE_SIZE.get() && markers < PURGE_SIZE.get()) {
             this.namesPurgedAt = Time.nanos();
         }
         return compensated == PURGE_SIZE.get() || discarded == PURGE_SIZE.get() || paused == PURGE_SIZE.get()
-                || names == PURGE_SIZE.get();
+                || names == PURGE_SIZE.get() || markers == PURGE_SIZE.get();
     }
 
     private int purge(SqlSession session, Sql condition) throws SQLException {
@@ -513,8 +511,8 @@ final class JdbcMessageStore implements MessageStore {
 
     @Override
     public @Nullable StoredMessage find(String slot) {
-        return query(new Sql(this.select + " where slot = ? and hub_id = ? and queue not in (?, ?, ?)", slot,
-                this.hubId, this.startedQueue, this.discardedQueue, this.pauses.queue()), JdbcMessageStore::read)
+        return query(new Sql(this.select + " where slot = ? and hub_id = ? and status <> ? and queue not in (?, ?)",
+                slot, this.hubId, STARTED, this.discardedQueue, this.pauses.queue()), JdbcMessageStore::read)
             .stream()
             .findFirst()
             .orElse(null);

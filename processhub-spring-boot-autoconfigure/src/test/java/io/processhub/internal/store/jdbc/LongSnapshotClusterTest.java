@@ -28,8 +28,10 @@ import io.processhub.internal.runtime.TextDigest;
 import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore.Expected;
 import io.processhub.internal.store.ConditionalEntityStore.Replace;
+import io.processhub.internal.store.MessageChange;
 import io.processhub.internal.store.MessageStore;
 import io.processhub.internal.store.StateEnvelope.Receipt;
+import io.processhub.internal.store.StoredMessage;
 import io.processhub.internal.store.TransactionalStore;
 import io.processhub.internal.time.Time;
 import io.processhub.runtime.EntityStore;
@@ -39,6 +41,8 @@ import io.processhub.support.TestApplications;
 import io.processhub.support.TestDatabase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -159,6 +163,81 @@ class LongSnapshotClusterTest {
         // Sooner than a floor expires.
         await().atMost(Duration.ofSeconds(30)).until(() -> received.size() == 3);
         assertThat(received).containsExactly(1, 2, 3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "first, 0", "first, 2000", "name, 0", "name, 2000" })
+    void anotherMemberFindsAMessageThatBecomesPendingAgain(String slot, long dueAt) throws SQLException {
+        try (TestDatabase server = TestDatabase.postgres();
+                Connection backup = DriverManager.getConnection(server.url())) {
+            DurableTables tables = new DurableTables(DurableTables.PREFIX);
+            tables.createForTransactions(server.database());
+            JdbcTransactionalStore.Settings settings = new JdbcTransactionalStore.Settings(TestApplications.LONG,
+                    TestApplications.LONG, Duration.ofDays(1), InstantSource.system());
+            JdbcTransactionalStore holder = new JdbcTransactionalStore(server.database(), tables, "hub", settings);
+            MessageStore other = new JdbcTransactionalStore(server.database(), tables, "hub", settings).messages();
+            new JdbcTemplate(new SingleConnectionDataSource(backup, true))
+                .execute("begin isolation level repeatable read; select 1");
+            StoredMessage first = stored(slot, "first", 1000, dueAt);
+            StoredMessage running = first.runningCopy();
+            StoredMessage dead = first.as(StoredMessage.Status.DEAD, 1, "begun");
+            holder.commitMessages(List.of(new MessageChange.Send(first),
+                    new MessageChange.Send(stored("second", "second", 3000, 0))));
+
+            for (int postponement = 0; postponement < 2; postponement++) {
+                begin(holder, first, dead);
+                assertPendingWhileFloorsRise(other, "second");
+
+                holder.commitMessages(List.of(new MessageChange.Restore(running)));
+                holder.purgeExpired();
+
+                assertInbox(other, "first", "second");
+                holder.messages().retryAt(running, 4000, 0, "postponed");
+                assertPendingWhileFloorsRise(other, "first", "second");
+            }
+
+            // A dead letter that an operator retries is sent again.
+            begin(holder, first, dead);
+            assertPendingWhileFloorsRise(other, "second");
+            StoredMessage retried = dead.as(StoredMessage.Status.PENDING, 0, null);
+            holder.commitMessages(List.of(new MessageChange.Consume(dead), new MessageChange.Send(retried)));
+            assertPendingWhileFloorsRise(other, "second", "first");
+
+            holder.commitMessages(List.of(new MessageChange.Consume(retried)));
+            await().untilAsserted(() -> {
+                holder.purgeExpired();
+                assertThat(server.jdbc().queryForList("select id from PROCESSHUB_MESSAGE", String.class))
+                    .containsExactly("second");
+            });
+        }
+    }
+
+    private static StoredMessage stored(String slot, String id, long sentAt, long dueAt) {
+        return new StoredMessage(slot, id, "sender", new StoredMessage.Invocation("receiver", "pay", "[]"), null, "{}",
+                sentAt, dueAt, StoredMessage.Status.PENDING, 0, null);
+    }
+
+    private static void begin(JdbcTransactionalStore store, StoredMessage message, StoredMessage deadLetter) {
+        if (message.isNamed()) {
+            assertThat(store.messages().start(message)).isTrue();
+        }
+        assertThat(store.commitMessages(List.of(new MessageChange.Begin(message.runningCopy(), deadLetter)))).isTrue();
+    }
+
+    private static void assertPendingWhileFloorsRise(MessageStore store, String... ids) {
+        for (int raise = 0; raise < 2; raise++) {
+            await().pollDelay(Duration.ZERO).until(() -> {
+                Time.advance(Duration.ofSeconds(1));
+                store.checkSnapshots();
+                return store.longSnapshot() != null;
+            });
+            assertInbox(store, ids);
+            assertThat(store.findDue(10_000, MessageStore.Due.START, 10)).hasSize(ids.length);
+        }
+    }
+
+    private static void assertInbox(MessageStore store, String... ids) {
+        assertThat(store.next(ChildKey.of("receiver"), 10_000, 10)).extracting(StoredMessage::id).containsExactly(ids);
     }
 
     @Test

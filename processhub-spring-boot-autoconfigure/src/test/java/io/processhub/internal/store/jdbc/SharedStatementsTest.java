@@ -134,7 +134,8 @@ class SharedStatementsTest {
             assertThat(postpone(store, relay, IntStream.range(1, 20))).isLessThanOrEqualTo(one + 1);
         }
         assertThat(this.server.jdbc()
-            .queryForList("select concat(id, status) from PROCESSHUB_MESSAGE order by seq", String.class))
+            .queryForList("select concat(id, status) from PROCESSHUB_MESSAGE where queue not like '+%' order by seq",
+                    String.class))
             .isEqualTo(IntStream.range(0, 20).mapToObj((i) -> "m" + i + "PENDING").toList());
     }
 

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 
 import io.processhub.internal.store.MessageStore.LongSnapshot;
+import io.processhub.internal.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the queries with which one store finds due messages. Thread-safe. */
@@ -45,8 +46,20 @@ public class InboxQueries {
         return Long.MIN_VALUE;
     }
 
-    /** Record that a message has returned to its former position. */
-    public void restored(String inbox, String queue, long readyAt) {
+    /**
+     * Make the queries of all members find some restored messages. Called within the
+     * transaction that restores them.
+     */
+    public void addMarkers(SqlSession session, String hubId, String queue, List<Restored> messages)
+            throws SQLException {
+    }
+
+    /**
+     * Return the condition for the markers in a table {@code m} that can be deleted, or
+     * {@code null} if this database needs no markers.
+     */
+    public @Nullable Sql obsoleteMarkers(String queue) {
+        return null;
     }
 
     /** Check whether a long snapshot makes queries visit deleted rows. */
@@ -55,6 +68,10 @@ public class InboxQueries {
 
     public @Nullable LongSnapshot longSnapshot() {
         return null;
+    }
+
+    /** A message that has returned to its former position in an inbox. */
+    public record Restored(StoredMessage message, String inbox, long sequence) {
     }
 
 }

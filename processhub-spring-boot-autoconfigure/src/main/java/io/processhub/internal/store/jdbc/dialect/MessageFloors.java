@@ -18,6 +18,7 @@ import io.processhub.internal.time.Time;
  * Thread-safe.
  *
  * @see SnapshotHorizon
+ * @see RestoreMarkers
  */
 final class MessageFloors {
 
@@ -37,7 +38,8 @@ final class MessageFloors {
     private final Map<String, Floor> floors = new ConcurrentHashMap<>();
 
     /**
-     * The beginning of some pending messages, including any that commit later.
+     * The beginning of some pending messages, including any that commit later. It does
+     * not cover a restored message whose marker is above the settled number.
      *
      * @param prompt no message without a delay has a smaller sequence number
      * @param time no other message up to the settled number has an earlier time
@@ -59,16 +61,6 @@ final class MessageFloors {
         return this.floors.compute(name,
                 (_, floor) -> (floor != null && now - floor.expiresAt() < 0) ? floor : new Floor(0, 1, Long.MAX_VALUE,
                         now - RAISE_INTERVAL, now + ThreadLocalRandom.current().nextLong(LIFETIME, 2 * LIFETIME)));
-    }
-
-    /**
-     * Lower the floor of an inbox or queue, so that it includes an earlier message. The
-     * floor always changes, so that a query that has not seen the message cannot raise
-     * it.
-     */
-    void lower(String name, long readyAt) {
-        this.floors.computeIfPresent(name, (_, floor) -> new Floor(0, Math.clamp(readyAt, 1, Math.max(1, floor.time())),
-                floor.settled(), floor.raisedAt() - 1, floor.expiresAt()));
     }
 
     /** Return the floors of some inboxes, in the same order. */
@@ -100,9 +92,13 @@ final class MessageFloors {
 
     /**
      * Return the table {@code wanted}, which has the name and the floor of each inbox.
+     * The floors are lowered to the messages that have been restored in the meantime.
      */
-    static Sql wanted(List<String> inboxes, List<Floor> floors) {
-        return new Sql("unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[]) wanted (name, prompt, time, settled)",
+    Sql wanted(List<String> inboxes, List<Floor> floors) {
+        return new Sql("(select name, least(known.prompt, restored.prompt), least(known.time, restored.time), settled"
+                + " from unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[]) known (name, prompt, time, settled),"
+                + " lateral (" + new RestoreMarkers(this.table).firstPositions("known.name", "known.settled")
+                + ") restored (prompt, time)) wanted (name, prompt, time, settled)",
                 inboxes.toArray(String[]::new), floors.stream().map(Floor::prompt).toArray(Long[]::new),
                 floors.stream().map(Floor::time).toArray(Long[]::new),
                 floors.stream().map(Floor::settled).toArray(Long[]::new));
@@ -114,13 +110,13 @@ final class MessageFloors {
         if (Time.nanos() - floor.raisedAt() >= RAISE_INTERVAL) {
             String first = "(select ready_at from " + this.table
                     + " where queue = ? and %s order by queue, ready_at limit 1)";
-            long time = session
-                .query(new Sql(
-                        PostgresDialect.BY_INDEX + "select least(?, " + first.formatted("ready_at between ? and ?")
-                                + ", " + first.formatted("ready_at < ? and seq > ?") + ")",
-                        now, queue, floor.time(), now, queue, floor.time(), (floor.time() > 1) ? floor.settled() : 0),
-                        (row) -> row.getLong(1))
-                .getFirst();
+            String late = first.formatted("ready_at < ? and seq > ?");
+            long seen = (floor.time() > 1) ? floor.settled() : 0;
+            Sql sql = new Sql(PostgresDialect.BY_INDEX + "select least(?, ", now)
+                .add(first.formatted("ready_at between ? and ?") + ", ", queue, floor.time(), now)
+                .add(late + ", ", queue, floor.time(), seen)
+                .add(late + ")", RestoreMarkers.nameFor(queue), floor.time(), seen);
+            long time = session.query(sql, (row) -> row.getLong(1)).getFirst();
             this.floors.replace(queue, floor, floor.raise(0, time, settled));
             return time;
         }

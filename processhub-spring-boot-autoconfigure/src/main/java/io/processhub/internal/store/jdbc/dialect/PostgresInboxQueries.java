@@ -16,8 +16,11 @@ final class PostgresInboxQueries extends InboxQueries {
 
     private final SnapshotHorizon horizon;
 
+    private final RestoreMarkers markers;
+
     PostgresInboxQueries(String table) {
         this.horizon = new SnapshotHorizon(table);
+        this.markers = new RestoreMarkers(table);
     }
 
     @Override
@@ -39,7 +42,7 @@ final class PostgresInboxQueries extends InboxQueries {
             throws SQLException {
         SnapshotHorizon.Held held = this.horizon.held();
         Sql sql = (held != null)
-                ? MessageFloors.wanted(inboxes, held.floors().ofInboxes(session, inboxes, held.settled(), now))
+                ? held.floors().wanted(inboxes, held.floors().ofInboxes(session, inboxes, held.settled(), now))
                 : new Sql("unnest(?::text[]) wanted (name)", (Object) inboxes.toArray(String[]::new));
         // The last condition passes over delivered messages within the index.
         List<String> ranges = (held != null)
@@ -65,12 +68,14 @@ final class PostgresInboxQueries extends InboxQueries {
     }
 
     @Override
-    public void restored(String inbox, String queue, long readyAt) {
-        SnapshotHorizon.Held held = this.horizon.held();
-        if (held != null) {
-            held.floors().lower(inbox, readyAt);
-            held.floors().lower(queue, readyAt);
-        }
+    public void addMarkers(SqlSession session, String hubId, String queue, List<Restored> messages)
+            throws SQLException {
+        this.markers.add(session, hubId, queue, messages);
+    }
+
+    @Override
+    public Sql obsoleteMarkers(String queue) {
+        return this.markers.obsolete(queue);
     }
 
     @Override
