@@ -98,8 +98,8 @@ final class MessageFloors {
         return new Sql("(select name, least(known.prompt, restored.prompt), least(known.time, restored.time), settled"
                 + " from unnest(?::text[], ?::bigint[], ?::bigint[], ?::bigint[]) known (name, prompt, time, settled),"
                 + " lateral (" + new RestoreMarkers(this.table).firstPositions("known.name", "known.settled")
-                + ") restored (prompt, time)) wanted (name, prompt, time, settled)",
-                inboxes.toArray(String[]::new), floors.stream().map(Floor::prompt).toArray(Long[]::new),
+                + ") restored (prompt, time)) wanted (name, prompt, time, settled)", inboxes.toArray(String[]::new),
+                floors.stream().map(Floor::prompt).toArray(Long[]::new),
                 floors.stream().map(Floor::time).toArray(Long[]::new),
                 floors.stream().map(Floor::settled).toArray(Long[]::new));
     }
