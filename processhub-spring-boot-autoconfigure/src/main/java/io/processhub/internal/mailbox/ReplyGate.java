@@ -137,7 +137,7 @@ public final class ReplyGate {
                 : current.begin(call.method().isEmpty() ? "receive" : call.method(), methods.isConcurrent(), trigger);
         CallOutcome outcome = new CallOutcome(unit, this, call.method(), target, call.args().json(),
                 (key != null) ? arguments.order() : null, call.context().containsKey(DeclaredExceptions.CONTEXT_ENTRY),
-                message);
+                message, (trigger instanceof Trigger.Key keyed) ? keyed.call() : null);
         if (this.pipelined) {
             unit.pipeline(nextCall);
         }

@@ -122,6 +122,11 @@ public final class CheckpointWriter {
         return this.writtenVersion;
     }
 
+    /** Return the lowest version that has not been sent to the store. */
+    synchronized long nextVersion() {
+        return this.version + 1;
+    }
+
     StateClaim claim() {
         return this.claim;
     }

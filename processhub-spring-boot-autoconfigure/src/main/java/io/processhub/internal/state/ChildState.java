@@ -15,6 +15,7 @@ import io.processhub.internal.logging.FailureText;
 import io.processhub.internal.logging.LogThrottle;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.ScheduleKeys;
+import io.processhub.internal.store.Attachments;
 import io.processhub.internal.store.ConditionalEntityStore;
 import io.processhub.internal.store.HubStores;
 import io.processhub.internal.store.ReplicatedStateStore;
@@ -59,6 +60,13 @@ public final class ChildState {
     /** The version at which the state was loaded if it was empty, or else -1. */
     private final long emptyVersion;
 
+    /**
+     * The version after which the {@link KeyFilter} may be used. It never may after a
+     * restart under the same claim, because a restored row of the earlier instance could
+     * meet the condition of this one's writes.
+     */
+    private final long filterAfter;
+
     /** Created for the first call with an idempotency key. */
     private @Nullable KeyAdmission keys;
 
@@ -98,7 +106,7 @@ public final class ChildState {
     }
 
     ChildState(StateClaim claim, HubStores.Opened opened, Checkpoints checkpoints, StateOwner owner,
-            LongConsumer restart, boolean forRepair) {
+            LongConsumer restart, boolean forRepair, boolean restarted) {
         this.claim = claim;
         this.store = opened.store();
         this.checkpoints = checkpoints;
@@ -113,6 +121,7 @@ public final class ChildState {
         this.journal = new StateJournal(forRepair ? StateEnvelope.salvage(stored).encode() : stored,
                 (database != null && this.row != null) ? database.keyRetention() : null);
         this.emptyVersion = this.journal.isEmpty() ? opened.entry().version() : -1;
+        this.filterAfter = restarted ? Long.MAX_VALUE : opened.entry().version();
         this.size = this.journal.size();
         checkpoints.memory().resize(0, footprint());
     }
@@ -167,10 +176,36 @@ public final class ChildState {
 
     public KeyAdmission keys() {
         synchronized (this.writer) {
-            KeyAdmission admission = Objects.requireNonNullElseGet(this.keys, () -> new KeyAdmission(this));
+            KeyAdmission admission = Objects.requireNonNullElseGet(this.keys,
+                    () -> new KeyAdmission(this, this.filterAfter));
             this.keys = admission;
             return admission;
         }
+    }
+
+    /** Return the condition that the row is as this instance knows it. */
+    ConditionalEntityStore.Expected expectedRow() {
+        return Objects.requireNonNull(this.row).ownedUnder(this.claim.epoch(), this.writer.writtenVersion());
+    }
+
+    void invalidateKeyFilter() {
+        synchronized (this.writer) {
+            if (this.keys != null) {
+                this.keys.filter().invalidate();
+            }
+        }
+    }
+
+    /** Add keys to the filter before their write, whose outcome may stay unknown. */
+    private Attachments noteKeys(Attachments attachments) {
+        if (!attachments.receipts().isEmpty()) {
+            keys().filter().add(attachments.receipts().keySet());
+        }
+        return attachments;
+    }
+
+    private long measure() {
+        return this.journal.size() + ((this.keys != null) ? this.keys.filter().bytes() : 0);
     }
 
     private void keysStored(long count) {
@@ -202,8 +237,8 @@ public final class ChildState {
         synchronized (this.writer) {
             byte[] bytes = change.apply(this.journal);
             if (bytes != null) {
-                resize(this.journal.size());
-                this.writer.attach(this.journal.takeAttachments());
+                resize(measure());
+                this.writer.attach(noteKeys(this.journal.takeAttachments()));
                 this.writer.put(bytes);
             }
         }
@@ -263,8 +298,8 @@ public final class ChildState {
             if (bytes == null) {
                 return false;
             }
-            resize(this.journal.size());
-            this.writer.attach(this.journal.takeAttachments());
+            resize(measure());
+            this.writer.attach(noteKeys(this.journal.takeAttachments()));
             this.flushedKeys = this.journal.keyCount();
             return this.writer.putForConfirmation(bytes, inline);
         }
@@ -344,14 +379,13 @@ public final class ChildState {
         requireWritable();
         confirm();
         if (changes.isEmpty()) {
-            return transaction.lock(own.key(), own.ownedUnder(this.claim.epoch(), this.writer.writtenVersion()))
-                    ? (_) -> {
-                    } : null;
+            return transaction.lock(own.key(), expectedRow()) ? (_) -> {
+            } : null;
         }
         StateJournal.Write content = read((current) -> current.preview(changes));
         ConditionalEntityStore.Replace write = own.write(this.claim.epoch(), this.writer.writtenVersion(),
                 this.writer.reserveVersion(), content.bytes());
-        return !transaction.write(new TransactionalStore.Commit(key(), write, content.attachments())) ? null
+        return !transaction.write(new TransactionalStore.Commit(key(), write, noteKeys(content.attachments()))) ? null
                 : (committed) -> {
                     if (!committed) {
                         revoke(write);
@@ -360,7 +394,7 @@ public final class ChildState {
                     own.committed(write);
                     synchronized (this.writer) {
                         this.journal.applyWritten(changes);
-                        resize(this.journal.size());
+                        resize(measure());
                         keysStored(this.journal.keyCount());
                         this.writer.committed(write.entry().version(), content.bytes());
                         setAccess(changes.deleted() ? Access.CLOSED : this.access);

@@ -18,7 +18,8 @@ import io.processhub.internal.store.StateRow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the idempotency keys of one child in its journal and in the table of keys.
+ * Looks up the idempotency keys of one child in its journal and in the table of keys. If
+ * the {@link KeyFilter} lacks a key, the call's conditional write replaces the lookup.
  * Thread-safe.
  */
 public final class KeyAdmission {
@@ -31,8 +32,26 @@ public final class KeyAdmission {
 
     private final ChildState state;
 
-    KeyAdmission(ChildState state) {
+    private final KeyFilter filter = new KeyFilter();
+
+    /** The filter is used only once a write of a later version has been confirmed. */
+    private volatile long filterAfter;
+
+    KeyAdmission(ChildState state, long filterAfter) {
         this.state = state;
+        this.filterAfter = filterAfter;
+    }
+
+    KeyFilter filter() {
+        return this.filter;
+    }
+
+    private boolean mayUseFilter() {
+        return this.state.writer().writtenVersion() > this.filterAfter;
+    }
+
+    private boolean isNew(List<UUID> ids) {
+        return mayUseFilter() && this.filter.lacks(ids);
     }
 
     /** Record how many of the journal's keys are known to be stored. */
@@ -54,13 +73,19 @@ public final class KeyAdmission {
     }
 
     private KeyLookup lookUp(StateRow row, List<UUID> ids) {
+        KeyFilter.Listing listing = this.filter.lookedUp(mayUseFilter());
+        if (listing != null) {
+            // No call waits for the listing. If it fails, the lookups continue.
+            var _ = row.listKeys(this.state.expectedRow(), listing.limit())
+                .thenAccept((keys) -> this.filter.listed(listing, keys));
+        }
         return new KeyLookup(this.storedKeys.get(), row.findKey(ids));
     }
 
     /** Begin to look up the key of a call that will be admitted later. */
     public void prefetch(UUID hash, @Nullable UUID identity) {
         StateRow row = this.state.row();
-        if (row != null && this.prefetched.size() < MAX_PREFETCHED.get()) {
+        if (row != null && this.prefetched.size() < MAX_PREFETCHED.get() && !isNew(idsOf(hash, identity))) {
             this.prefetched.put(idsOf(hash, identity), lookUp(row, idsOf(hash, identity)));
         }
     }
@@ -85,12 +110,18 @@ public final class KeyAdmission {
      */
     public StateJournal.Admission admit(StateJournal.KeyedCall call, Instant now) {
         StateRow row = this.state.row();
+        List<UUID> ids = idsOf(call.hash(), call.receipt().identity());
         while (row != null) {
-            KeyLookup lookup = takeOrLookUp(row, idsOf(call.hash(), call.receipt().identity()));
-            Receipt stored = await(lookup);
-            StateJournal.Admission admission = this.state.<StateJournal
-                .@Nullable Admission>read((journal) -> journal.coversKeysAfter(lookup.storedKeys())
-                        ? journal.admit(call, stored, now) : null);
+            long storedBefore = this.storedKeys.get();
+            boolean skipped = !this.prefetched.containsKey(ids) && isNew(ids);
+            KeyLookup lookup = skipped ? null : takeOrLookUp(row, ids);
+            Receipt stored = (lookup != null) ? await(lookup) : null;
+            long covered = (lookup != null) ? lookup.storedKeys() : storedBefore;
+            StateJournal.Admission admission = this.state.<StateJournal.@Nullable Admission>read(
+                    (journal) -> journal.coversKeysAfter(covered) ? journal.admit(call, stored, now) : null);
+            if (skipped && admission instanceof StateJournal.Admission.Execute execute) {
+                return execute.requiring(this.state.writer().nextVersion());
+            }
             if (admission != null) {
                 return admission;
             }
@@ -101,6 +132,32 @@ public final class KeyAdmission {
             this.state.confirm();
         }
         return this.state.read((current) -> current.admit(call, null, now));
+    }
+
+    /**
+     * Check that a call's key was new, unless a lookup or a write has shown that. A
+     * restore may have brought the key back, together with another instance's row.
+     * @throws ChildStateException if that is in doubt, in which case the child restarts
+     */
+    public void confirmNew(StateJournal.Admission.Execute call) {
+        StateRow row = this.state.row();
+        long written = this.state.writer().writtenVersion();
+        if (row == null || written >= call.requiredVersion()) {
+            return;
+        }
+        // While calls write nothing, lookups are cheaper, because they share a query.
+        this.filterAfter = written;
+        String problem = "this instance has been replaced, or the database has been restored";
+        try {
+            if (row.meets(this.state.expectedRow()).join()) {
+                return;
+            }
+        }
+        catch (CompletionException ex) {
+            problem = "its idempotency key could not be checked: " + FailureText.withRoot(ex);
+        }
+        this.state.abandon(problem);
+        throw new ChildStateException(this.state.key(), "the result was discarded, because " + problem, null);
     }
 
     private @Nullable Receipt await(KeyLookup lookup) {

@@ -40,6 +40,12 @@ public interface TransactionalStore {
     Map<KeyId, StateEnvelope.Receipt> findKeys(Collection<KeyId> keys);
 
     /**
+     * Return the keys of each row that meets its condition, including expired ones. A row
+     * and its keys are read in one statement.
+     */
+    Map<ChildKey, List<UUID>> listKeys(List<KeyListing> listings);
+
+    /**
      * Apply each commit atomically, sharing one transaction.
      * @return {@code false} if the condition of a commit did not hold; the other commits
      * may have been applied
@@ -90,6 +96,17 @@ public interface TransactionalStore {
     EntityCatalog catalog();
 
     ErasureStore erasure();
+
+    /** A request for up to a number of a row's idempotency keys. */
+    record KeyListing(ChildKey key, ConditionalEntityStore.Expected expected, int limit) implements StateQueue.Command {
+
+        /** Limits the keys that one batch returns. */
+        @Override
+        public int size() {
+            return 16 * this.limit;
+        }
+
+    }
 
     /** Identifies an idempotency key of the child that a row belongs to. */
     record KeyId(ChildKey row, UUID key) {

@@ -40,9 +40,9 @@ public final class TestStates {
             LeaseDeadline lease) throws InterruptedException {
         ExecutionState owner = new ExecutionState(lease, Thread.currentThread(), () -> {
         });
-        StateLoader loader = new StateLoader(claim, new StateLoader.Request("counter", false, false, false, 0, false),
-                checkpoints, owner, (_) -> {
-                });
+        StateLoader.Request request = new StateLoader.Request("counter", false, false, false, 0, false, false);
+        StateLoader loader = new StateLoader(claim, request, checkpoints, owner, (_) -> {
+        });
         HandoverBinding binding = new HandoverBinding(
                 new StateBinding.Child("hub", claim.key(), "counter", checkpoints, new RepeatedFailures(), () -> {
                 }), loader.load(false), bean, owner);

@@ -5,11 +5,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 import javax.net.SocketFactory;
@@ -26,6 +30,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Propagation;
@@ -42,6 +48,8 @@ class TransactionCostClusterTest {
     private static final String OBSERVED = "&prepareThreshold=0&socketFactory=" + Sockets.class.getName();
 
     private static final ThreadLocal<Integer> requests = ThreadLocal.withInitial(() -> 0);
+
+    private static final AtomicInteger keyRequests = new AtomicInteger();
 
     private static PostgresServer server;
 
@@ -111,6 +119,99 @@ class TransactionCostClusterTest {
         }
     }
 
+    private static long call(Handle account, String key, boolean transactional, String script) throws Refused {
+        return transactional ? account.keyed(key).transactional(script) : account.keyed(key).plain(script);
+    }
+
+    /** Return how many round trips read or write keys during a call with a new one. */
+    private static int keyRoundTrips(Handle account, boolean transactional) throws Refused {
+        int before = keyRequests.get();
+        call(account, UUID.randomUUID().toString(), transactional, script((a) -> a.add(0)));
+        return keyRequests.get() - before;
+    }
+
+    private static void awaitCallWithoutLookup(Handle account, boolean transactional) {
+        await().pollInterval(Duration.ofMillis(1)).until(() -> keyRoundTrips(account, transactional) == 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "durable, false", "durable, true", "ordinary, true" })
+    void newKeyAddsNoRoundTripAndStoredKeyIsStillFound(String type, boolean transactional) throws Refused {
+        Handle account = limited.create(type);
+        assertThat(keyRoundTrips(account, transactional)).isGreaterThan(1);
+        String adding = script((a) -> a.add(1));
+        for (int round = 1; round <= 2; round++) {
+            awaitCallWithoutLookup(account, transactional);
+            // The second instance receives the first one's keys again, and new ones.
+            for (long key = 1; key <= 5L * round; key++) {
+                assertThat(call(account, "k" + key, transactional, adding)).isEqualTo(key);
+            }
+            assertThat(call(account, "k1", transactional, adding)).isOne();
+            account.move();
+        }
+    }
+
+    /**
+     * Copy an entity's data, and return an action that restores it. That is quick enough
+     * for the next call to arrive before the hub notices it, unlike with a real backup.
+     */
+    private static Runnable backUp(Handle account) {
+        StringBuilder restore = new StringBuilder();
+        for (String rows : List.of("PROCESSHUB_ENTITY where child_key = '" + account.id() + "'", "PROCESSHUB_KEY")) {
+            String copy = "copy_" + UUID.randomUUID().toString().replace("-", "");
+            admin.execute("create table " + copy + " as select * from " + rows);
+            restore.append("delete from %s; insert into %s table %s; ".formatted(rows, rows.split(" ", 2)[0], copy));
+        }
+        return () -> admin.execute("do $$ begin " + restore + "end $$");
+    }
+
+    @ParameterizedTest
+    @CsvSource({ "earlier, plain", "earlier, transactional", "earlier, throwing", "later, plain",
+            "later, transactional", "later, throwing" })
+    void keyThatARestoreBringsBackGetsItsFirstReplyAndCommitsNothing(String backup, String repetition) throws Refused {
+        boolean transactional = repetition.equals("transactional");
+        Handle account = limited.create("durable");
+        account.call().plain(script((a) -> a.add(100)));
+        Runnable loseKey = backup.equals("earlier") ? account::delete : backUp(account);
+        AtomicLong amount = new AtomicLong(1);
+        String booking = script((a) -> {
+            if (amount.get() > 1 && repetition.equals("throwing")) {
+                throw new IllegalStateException("Already booked");
+            }
+            a.add(amount.get());
+            if (transactional) {
+                a.insert(amount.get());
+            }
+        });
+        assertThat(call(account, "repeated", transactional, booking)).isEqualTo(101);
+        Runnable restoreKey = backUp(account);
+        loseKey.run();
+        awaitCallWithoutLookup(account, transactional);
+        amount.set(2);
+
+        restoreKey.run();
+
+        assertThat(call(account, "repeated", transactional, booking)).isEqualTo(101);
+        account.awaitState(100L, 1L);
+        assertThat(account.rows()).doesNotContain(2L);
+    }
+
+    @Test
+    void failureWithoutALookupReachesTheCallerAndLeavesTheKeyUnused() throws Refused {
+        Handle account = limited.create("durable");
+        awaitCallWithoutLookup(account, false);
+        AtomicBoolean first = new AtomicBoolean(true);
+        String failingOnce = script((a) -> {
+            if (first.getAndSet(false)) {
+                throw new IllegalStateException("Not yet");
+            }
+            a.add(1);
+        });
+        assertThatThrownBy(() -> account.keyed("k").plain(failingOnce)).hasMessageContaining("Not yet");
+        assertThat(account.keyed("k").plain(failingOnce)).isOne();
+        awaitCallWithoutLookup(account, false);
+    }
+
     @Test
     void transactionDoesNotRecreateARemovedRow() throws Refused {
         for (Accounts.Script work : List.<Accounts.Script>of((a) -> a.book(2), (a) -> a.insert(2))) {
@@ -166,6 +267,10 @@ class TransactionCostClusterTest {
                         @Override
                         public void write(byte[] bytes, int offset, int length) throws IOException {
                             requests.set(requests.get() + 1);
+                            String request = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
+                            if (request.contains("PROCESSHUB_KEY")) {
+                                keyRequests.incrementAndGet();
+                            }
                             this.out.write(bytes, offset, length);
                         }
                     };
