@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.services.CoreService;
@@ -156,6 +157,24 @@ class PartitionedStateClusterTest {
         await().until(() -> this.cluster.hub().quorum().held());
         assertThat(withBalance(0, 100).size()).isEqualTo(this.ids.size());
         assertThat(this.losses).isEmpty();
+    }
+
+    @Test
+    @Tag("extended")
+    void twoMembersThatAreKilledTogetherLoseNoChildAndEachLostStateIsReported() {
+        start("ordinary");
+        List<Thread> kills = Stream.of(hazelcast(1), hazelcast(2))
+            .map((instance) -> Thread.ofPlatform().start(() -> instance.getLifecycleService().terminate()))
+            .toList();
+        await().until(() -> kills.stream().noneMatch(Thread::isAlive) && this.ids.stream().allMatch(member(0)::runs));
+
+        List<String> intact = withBalance(0, 100);
+        List<StateLostEvent> expected = this.ids.stream()
+            .filter((id) -> !intact.contains(id))
+            .map((id) -> new StateLostEvent(ChildKey.of(id), StateLostEvent.Cause.NO_COPY))
+            .toList();
+        assertThat(intact).isNotEmpty();
+        await().untilAsserted(() -> assertThat(expected).isSubsetOf(this.losses));
     }
 
     @Test

@@ -1,13 +1,18 @@
 package io.processhub.internal.migration;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.processhub.ChildKey;
 import io.processhub.HubNotRunningException;
 import io.processhub.migration.HotSwap;
+import io.processhub.partition.MajorityQuorum;
+import io.processhub.redundancy.Singularity;
 import io.processhub.support.LongRun;
 import io.processhub.support.Pulse;
 import io.processhub.support.SequenceChecker;
@@ -69,6 +74,31 @@ class HotSwapClusterTest {
         await().until(() -> this.witness.childrenThatReached(least) == children);
         assertThat(this.witness.pauses()).isNotEmpty();
         assertThat(this.witness.violations()).isEmpty();
+    }
+
+    @Tag("extended")
+    @Test
+    void countsHaveNoGapsThroughARollingRestartUnderAQuorum() throws Exception {
+        int children = 30;
+        Duration interval = Duration.ofMillis(100);
+        try (TestHubs hubs = new TestHubs(new Singularity(), new MajorityQuorum(1, true), new HotSwap(true))) {
+            for (int i = 0; i < 3; i++) {
+                join(hubs, interval);
+            }
+            hubs.awaitVotes();
+            hubs.members().getFirst().startAll("p", "pulse", children);
+            await().until(() -> this.witness.childrenThatReached(1) == children);
+            for (TestMember old : List.copyOf(hubs.members())) {
+                hubs.leave(old);
+                join(hubs, interval);
+                hubs.awaitVotes();
+                hubs.awaitRunning(children);
+            }
+            Map<ChildKey, Long> before = this.witness.counts();
+            await().until(() -> Collections.disjoint(before.entrySet(), this.witness.counts().entrySet()));
+            assertThat(this.witness.pauses()).hasSizeGreaterThanOrEqualTo(children);
+            assertThat(this.witness.violations()).isEmpty();
+        }
     }
 
     @Tag("extended")

@@ -2,17 +2,24 @@ package io.processhub.internal.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.processhub.ChildKey;
 import io.processhub.PartitionToleranceStrategy;
+import io.processhub.internal.protocol.EntityKeys;
+import io.processhub.internal.protocol.EntityRanges;
 import io.processhub.internal.protocol.VotingMessage;
 import io.processhub.internal.quorum.LoneVoterArbiter;
+import io.processhub.partition.Divergence;
 import io.processhub.partition.MajorityQuorum;
 import io.processhub.support.Seeds;
 import org.junit.jupiter.api.Tag;
@@ -103,6 +110,20 @@ class SlowMembersSimulationTest {
         void assertWaitedAtMost(int millis, SimNode... except) {
             this.longestWait.keySet().removeAll(List.of(except));
             assertThat(this.longestWait.values()).as("waits").isNotEmpty().allMatch((wait) -> wait <= millis);
+        }
+
+        Set<ChildKey> active() {
+            return nodes().stream().flatMap((node) -> node.active().keySet().stream()).collect(Collectors.toSet());
+        }
+
+        /** With many children, checking the invariants after each event is too slow. */
+        void assertActiveWithin(int millis, Collection<ChildKey> expected) {
+            for (int elapsed = 0; !active().containsAll(expected); elapsed += 20) {
+                assertThat(elapsed).as("milliseconds until %d children run", expected.size()).isLessThan(millis);
+                this.stage.simulation().scheduler().run(Duration.ofMillis(20), () -> {
+                });
+                this.stage.simulation().invariants().check();
+            }
         }
 
         boolean allRunWithin(int millis) {
@@ -400,6 +421,51 @@ class SlowMembersSimulationTest {
             List.copyOf(tenants.nodes().subList(0, killed)).forEach(tenants.stage.simulation()::kill);
 
             assertThat(tenants.allRunWithin(6000)).isTrue();
+        });
+    }
+
+    @Tag("extended")
+    @Test
+    void aThousandRangesDelayNoTakeoverBeyondThreeSeconds() {
+        Tenants tenants = new Tenants(Seeds.one(), PRESET, 3);
+        Simulation simulation = tenants.stage.simulation();
+        Set<ChildKey> children = tenants.active();
+        List<ChildKey> ranges = EntityRanges.allOf("wallet");
+        Set<ChildKey> missing = new HashSet<>(ranges);
+        for (int i = 0; !missing.isEmpty(); i++) {
+            ChildKey entity = EntityKeys.of("wallet", "w" + i);
+            if (missing.remove(EntityRanges.of(entity))) {
+                simulation.client().activate(tenants.stage.a(), entity, (_) -> {
+                });
+            }
+        }
+        tenants.assertActiveWithin(20_000, ranges);
+
+        simulation.kill(tenants.stage.a());
+
+        tenants.assertActiveWithin(3000, children);
+        tenants.assertActiveWithin(20_000, ranges);
+    }
+
+    @Test
+    void pausesOfTwoSecondsMoveAndRestartNothingUnderDivergence() {
+        Seeds.run(2, (seed) -> {
+            ScenarioCluster stage = new ScenarioCluster(seed, new Divergence());
+            stage.simulation().setup().calmChildren();
+            List<SimNode> nodes = List.of(stage.a(), stage.b(), stage.c());
+            for (int i = 0; i < nodes.size(); i++) {
+                stage.runChild(nodes.get(i), nodes.get((i + 1) % nodes.size()));
+            }
+            stage.advance(3000);
+            List<Long> changes = nodes.stream().map(SimNode::changes).toList();
+
+            for (SimNode node : nodes) {
+                node.pause(Duration.ofSeconds(2));
+                stage.advance(6000);
+            }
+
+            assertThat(nodes.stream().map(SimNode::changes).toList()).isEqualTo(changes);
+            assertThat(nodes).allMatch((node) -> node.running().size() == 1);
         });
     }
 
