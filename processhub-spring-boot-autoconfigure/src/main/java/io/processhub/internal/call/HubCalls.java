@@ -62,7 +62,8 @@ public final class HubCalls implements ChildClient.Caller {
      */
     private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(30);
 
-    private static final ChildClient.Signature MERGE = HubCommand.MERGE.signature(void.class, byte[].class);
+    private static final ChildClient.Signature MERGE = HubCommand.MERGE.signature(void.class, byte[].class, Long.class,
+            Integer.class);
 
     private final String hubId;
 
@@ -265,10 +266,10 @@ public final class HubCalls implements ChildClient.Caller {
 
     /**
      * Send the state of a child's stopped copy to the copy that keeps running, which
-     * merges it. Does not block.
+     * merges it. The origin and the cluster identify its history. Does not block.
      */
-    public void merge(ChildKey key, byte[] state) {
-        call(key, MERGE, new Object[] { state }, MERGE_TIMEOUT).whenComplete((merged, failure) -> {
+    public void merge(ChildKey key, byte[] state, long origin, int cluster) {
+        call(key, MERGE, new Object[] { state, origin, cluster }, MERGE_TIMEOUT).whenComplete((merged, failure) -> {
             if (failure != null) {
                 log.warn(
                         "Failed to merge the state of the duplicate instance of child {} within {} s; its state is lost: {}",

@@ -132,7 +132,8 @@ public final class IncomingCalls {
             CallReplies replies) {
         boolean inactive = batch > 0 && EntityKeys.isEntity(key) && this.mailboxes.find(key, false) == null;
         boolean uncalled = inactive && calls.stream()
-            .allMatch((call) -> call.command() == HubCommand.ACTIVATE || call.command() == HubCommand.DELIVER);
+            .allMatch((call) -> call.command() == HubCommand.ACTIVATE || call.command() == HubCommand.DELIVER
+                    || call.command() == HubCommand.MERGE);
         if (uncalled && this.mailboxes.wasDeleted(key)) {
             // These requests predate the deletion. Polling finds any stored message.
             calls.forEach((call) -> call.reply(new CallResult.Shared(null)));

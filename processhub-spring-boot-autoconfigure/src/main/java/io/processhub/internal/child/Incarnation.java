@@ -49,6 +49,7 @@ import io.processhub.internal.protocol.Effect;
 import io.processhub.internal.runtime.Threads;
 import io.processhub.internal.state.ChildState;
 import io.processhub.internal.state.StateJournal;
+import io.processhub.internal.store.Lineage;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.Attempts;
 import io.processhub.internal.transaction.StateBinding;
@@ -251,8 +252,8 @@ public final class Incarnation implements TimedChild, MailboxOwner {
     }
 
     @Override
-    public void merge(byte[] theirs) {
-        this.context.handover().merge(theirs);
+    public void merge(byte[] theirs, @Nullable Lineage history) {
+        this.context.handover().merge(theirs, history);
     }
 
     @Override

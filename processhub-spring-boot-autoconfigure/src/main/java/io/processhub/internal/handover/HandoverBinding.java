@@ -14,6 +14,7 @@ import io.processhub.internal.state.ChildState.Access;
 import io.processhub.internal.state.StateJournal;
 import io.processhub.internal.state.StateOffers;
 import io.processhub.internal.state.StateOwner;
+import io.processhub.internal.store.Lineage;
 import io.processhub.internal.time.Time;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.internal.type.ChildTypes;
@@ -188,7 +189,13 @@ public final class HandoverBinding extends AlarmBinding {
         }
         Thread.interrupted();
         try {
-            offers.offer(key(), this.bean.export(), this::isEndedElsewhere);
+            byte[] exported = this.bean.export();
+            // The survivor checks this too, unless it runs snapshot 1193e669.
+            CompletableFuture<Boolean> ended = state().writer().isEndedElsewhere().toCompletableFuture();
+            if (!(ChildTraits.of(key()).stateOutlivesRecord() ? ended : ended.exceptionally((_) -> false)).join()) {
+                Lineage lineage = state().writer().lineage();
+                offers.offer(key(), exported, lineage.origin(), lineage.cluster());
+            }
         }
         catch (RuntimeException | InterruptedException ex) {
             log.warn("Failed to export the state of the duplicate instance of child {}; its state is lost: {}", key(),
@@ -196,13 +203,18 @@ public final class HandoverBinding extends AlarmBinding {
         }
     }
 
-    private boolean isEndedElsewhere() {
-        CompletableFuture<Boolean> ended = state().writer().isEndedElsewhere().toCompletableFuture();
-        return (ChildTraits.of(key()).stateOutlivesRecord() ? ended : ended.exceptionally((_) -> false)).join();
-    }
-
-    /** Merge the state of a stopped instance into the bean, and checkpoint the result. */
-    public void merge(byte[] theirs) {
+    /**
+     * Merge the state of a stopped instance into the bean, and checkpoint the result.
+     * Ignore a state that a deletion or a stop has ended. Its sender may not have seen
+     * that, because the registry can be merged before the states.
+     * @param history that of the state, or {@code null} if the sender did not name it
+     */
+    public void merge(byte[] theirs, @Nullable Lineage history) {
+        // The database keeps no record of a deletion, other than the empty row.
+        if (history != null && (state().isInMap() ? state().writer().lineage().ends(history)
+                : state().read(StateJournal::isEmpty))) {
+            return;
+        }
         checkpoint(this.bean.merge(theirs));
         log.info("Child {} merged the state of its stopped duplicate instance.", key());
     }

@@ -32,7 +32,6 @@ import io.processhub.internal.range.EntityEvents;
 import io.processhub.internal.range.LocalRanges;
 import io.processhub.internal.range.RangeRules;
 import io.processhub.internal.state.Checkpoints;
-import io.processhub.internal.state.StateOffers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,7 +101,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 new ChildHost.HubContext(this.setup.hubId(), this.member.view().ownership().redundancy(),
                         this.setup.observer(), new ShutdownFlag()),
                 new ChildHost.Outputs(this.incoming::returnCalls,
-                        new StateOffers(this::mayBeMerging, this.calls::merge), this.setup.listener(),
+                        this.calls::merge, this.setup.listener(),
                         this.delivery::deliver, progress),
                 new ChildHost.Supervisor(this::onChildInput, this.member.lease(), Deletions.NONE,
                         this.runningWork::track));
@@ -118,11 +117,6 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
                 events, reactivation, this.member.background());
         return new EntityRequests(this.member.locator(), this.member.requests(), ranges,
                 new EntityDirectory(rules, ranges, this.threads, events, this.setup.cluster()), reactivation, starts);
-    }
-
-    /** A node introduces itself after its merge. A member that leaves cannot wait. */
-    private boolean mayBeMerging() {
-        return this.member.gate().isOpen() && (this.setup.cluster().isMerging() || !knowsAllNodes());
     }
 
     private boolean isQuiet() {

@@ -12,6 +12,7 @@ import io.processhub.ChildCallException.Reason;
 import io.processhub.MessagePostponedException;
 import io.processhub.internal.chain.CodeOwner;
 import io.processhub.internal.logging.FailureText;
+import io.processhub.internal.store.Lineage;
 import io.processhub.internal.type.ChildMethods;
 import io.processhub.internal.type.ReactiveReturnAdapter;
 import org.jspecify.annotations.Nullable;
@@ -84,8 +85,11 @@ final class CallExecution extends MailboxExecution {
             case null -> this.returned = Objects.requireNonNull(this.target).call(this.callee.bean(), this.args);
             case DELETE -> unit().transaction().delete();
             case MERGE -> {
-                if (this.call.args().values(new Type[] { byte[].class })[0] instanceof byte[] theirs) {
-                    child.merge(theirs);
+                @Nullable Object[] offer = this.call.args().values(new Type[] { byte[].class, Long.class, Integer.class });
+                if (offer[0] instanceof byte[] theirs) {
+                    // Snapshot 1193e669 sends and reads only the state.
+                    child.merge(theirs, (offer[1] instanceof Long origin && offer[2] instanceof Integer cluster)
+                            ? new Lineage(origin, 0, 0, cluster, false) : null);
                 }
             }
             case MAINTAIN -> child.maintain((IncomingCall) this.call);

@@ -2,6 +2,7 @@ package io.processhub.internal.mailbox;
 
 import java.util.List;
 
+import io.processhub.internal.store.Lineage;
 import io.processhub.internal.transaction.TransactionOwner;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,11 @@ public interface MailboxOwner {
 
     RunningWork work();
 
-    /** Merge a serialized state into the bean's state. May block. */
-    void merge(byte[] state);
+    /**
+     * Merge a serialized state into the bean's state, unless its history is known to have
+     * ended. May block.
+     */
+    void merge(byte[] state, @Nullable Lineage history);
 
     /** Make the child execute its stored messages. */
     void deliver();

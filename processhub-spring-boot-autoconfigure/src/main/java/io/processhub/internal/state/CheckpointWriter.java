@@ -171,6 +171,10 @@ public final class CheckpointWriter {
         this.written = (this.store instanceof StateRow row && row.plain()) ? null : state;
     }
 
+    public Lineage lineage() {
+        return this.lineage;
+    }
+
     /** Return whether the state map has recorded a deletion, and no call since. */
     public boolean followsDeletion() {
         return this.lineage.isDeleted();
@@ -185,8 +189,7 @@ public final class CheckpointWriter {
      * Return a stage that reports whether a deletion or a stop has ended this history.
      */
     public CompletionStage<Boolean> isEndedElsewhere() {
-        return check().thenApply((entry) -> entry != null
-                && (this.lineage.predates(entry.lineage().deletedAt()) || entry.lineage().followsStopOf(this.lineage)));
+        return check().thenApply((entry) -> entry != null && entry.lineage().ends(this.lineage));
     }
 
     private CompletionStage<@Nullable StateCopy> check() {

@@ -69,6 +69,11 @@ public record Lineage(long origin, long deletedAt, int opener, int cluster, bool
         return this.cluster == other.cluster && other.origin > 0 && other.origin < this.stoppedAt;
     }
 
+    /** Return whether this history follows a deletion or a stop of the other one. */
+    public boolean ends(Lineage other) {
+        return other.predates(this.deletedAt) || followsStopOf(other);
+    }
+
     boolean sharesHistoryWith(Lineage other) {
         return this.origin == other.origin || this.origin == RELOADED.origin || other.origin == RELOADED.origin;
     }

@@ -31,12 +31,16 @@ import io.processhub.ProcessHubTemplate;
 import io.processhub.StateLostEvent;
 import io.processhub.coordination.HubSettings;
 import io.processhub.internal.autoconfigure.HazelcastConfiguration;
+import io.processhub.internal.call.HubCalls;
 import io.processhub.internal.hazelcast.HazelcastBackups;
 import io.processhub.internal.hazelcast.map.HazelcastStateStore;
+import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.state.StateSettings;
+import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.ReplicatedStateStore;
 import io.processhub.internal.store.StateClaim;
+import io.processhub.internal.store.StateEnvelope;
 import io.processhub.support.H2Databases;
 import io.processhub.support.LongRun;
 import io.processhub.support.TestApplications;
@@ -54,6 +58,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.PayloadApplicationEvent;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -209,6 +214,38 @@ class PartitionedStateClusterTest {
                 .purgeDeletions(Instant.now().plusSeconds(60)));
         assertThat(entries.size()).as("only the entity that was created again").isOne();
         assertThat(till(1, "memory-0").cents()).isOne();
+    }
+
+    /** A duplicate sends such an offer if the registry is merged before the states. */
+    @Test
+    void survivorIgnoresAnOfferFromBeforeADeletionOrAStop() {
+        ProcessHubTemplate hub = this.cluster.start(1).hub();
+        ChildSpec child = ChildSpec.of("maximum-0", "maximum", null);
+        hub.start(child).join().orThrow();
+        assertEndsOffers("maximum-0", child.key(), () -> {
+            hub.stop("maximum-0").join().orThrow();
+            hub.start(child).join().orThrow();
+        });
+        assertEndsOffers("merging-0", EntityKeys.of("merging", "merging-0"),
+                () -> hub.deleteEntity(Tills.Till.class, "merging-0", CallOptions.defaults().withEntityType("merging"))
+                    .join());
+    }
+
+    private void assertEndsOffers(String id, ChildKey key, Runnable end) {
+        Object run = ReflectionTestUtils.invokeMethod(member(0).bean(LocalHub.class), "run");
+        HubCalls calls = ReflectionTestUtils.invokeMethod(run, "calls");
+        ReplicatedStateStore store = (ReplicatedStateStore) member(0).bean(StateSettings.class).store().memory();
+        till(0, id).add(100);
+        byte[] state = StateEnvelope.decode(store.peek(key).bytes()).state();
+        Lineage history = store.check(new StateClaim(key, 0, 0)).toCompletableFuture().join().lineage();
+
+        till(0, id).add(-1);
+        calls.merge(key, state, history.origin(), history.cluster());
+        await().until(() -> till(0, id).cents() == 100);
+
+        end.run();
+        calls.merge(key, state, history.origin(), history.cluster());
+        assertThat(till(0, id).cents()).isZero();
     }
 
     /** Hazelcast abandons the remaining maps if a write to the database fails. */

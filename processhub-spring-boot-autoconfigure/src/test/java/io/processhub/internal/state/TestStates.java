@@ -24,6 +24,7 @@ import io.processhub.internal.mailbox.ReplyGate;
 import io.processhub.internal.mailbox.RunningWork;
 import io.processhub.internal.monitor.ExecutionMonitor;
 import io.processhub.internal.monitor.ExecutionSettings;
+import io.processhub.internal.store.Lineage;
 import io.processhub.internal.store.StateClaim;
 import io.processhub.internal.transaction.StateBinding;
 import io.processhub.internal.type.ChildTypes;
@@ -99,7 +100,7 @@ public final class TestStates {
             }
 
             @Override
-            public void merge(byte[] state) {
+            public void merge(byte[] state, @Nullable Lineage history) {
             }
 
             @Override
