@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
@@ -89,6 +90,11 @@ public final class IncomingCalls {
             return false;
         }
 
+        /** Queue an entity's activation, and report whether its range has accepted it. */
+        default CompletionStage<Boolean> activateLater(ChildKey entity) {
+            return CompletableFuture.completedFuture(false);
+        }
+
     }
 
     private record Caller(MemberId member, ChildKey key) {
@@ -137,6 +143,16 @@ public final class IncomingCalls {
         if (uncalled && this.mailboxes.wasDeleted(key)) {
             // These requests predate the deletion. Polling finds any stored message.
             calls.forEach((call) -> call.reply(new CallResult.Shared(null)));
+        }
+        else if (uncalled && calls.stream().allMatch(IncomingCall::activatesLater)) {
+            this.mailboxes.activateLater(key).thenAccept((accepted) -> {
+                if (accepted) {
+                    calls.forEach((call) -> call.reply(new CallResult.Shared(null)));
+                }
+                else {
+                    activateAndDeliver(key, false, calls, () -> deliver(caller, key, batch, round, calls, replies));
+                }
+            });
         }
         else if (inactive) {
             activateAndDeliver(key, !uncalled, calls, () -> deliver(caller, key, batch, round, calls, replies));

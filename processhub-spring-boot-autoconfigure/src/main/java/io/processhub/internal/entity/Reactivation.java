@@ -22,6 +22,10 @@ public final class Reactivation {
     /** A call that does nothing. */
     public static final ChildClient.Signature ACTIVATE = HubCommand.ACTIVATE.signature(void.class);
 
+    /** Snapshot 1193e669 ignores the argument, and activates the entity at once. */
+    private static final ChildClient.Signature ACTIVATE_LATER = HubCommand.ACTIVATE.signature(void.class,
+            Boolean.class);
+
     /** Long enough for a takeover of the entity's range. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -44,8 +48,16 @@ public final class Reactivation {
      * passivation. A failure is left to the entity's next call.
      */
     public CompletableFuture<Void> activateNow(ChildKey entity) {
-        return call(entity, ChildClient.TIMEOUT).thenRun(() -> {
+        return call(entity, ChildClient.TIMEOUT, ACTIVATE).thenRun(() -> {
         });
+    }
+
+    /**
+     * Queue an activation on the holder of the entity's range, where a deletion withdraws
+     * it. A request in this member's queue could outlast every record of that deletion.
+     */
+    public CompletableFuture<Boolean> requestOnHolder(ChildKey entity) {
+        return call(entity, TIMEOUT, ACTIVATE_LATER, true);
     }
 
     public void request(ChildKey entity) {
@@ -74,13 +86,14 @@ public final class Reactivation {
         if (this.pending.computeIfPresent(entity, (_, wanted) -> wanted.getAsBoolean() ? wanted : null) == null) {
             return CompletableFuture.completedFuture(false);
         }
-        return call(entity, TIMEOUT).whenComplete((_, _) -> this.pending.remove(entity));
+        return call(entity, TIMEOUT, ACTIVATE).whenComplete((_, _) -> this.pending.remove(entity));
     }
 
-    /** Return whether the entity has been activated. The result never fails. */
-    private CompletableFuture<Boolean> call(ChildKey entity, Duration timeout) {
+    /** Return whether the call has succeeded. The result never fails. */
+    private CompletableFuture<Boolean> call(ChildKey entity, Duration timeout, ChildClient.Signature method,
+            Object... args) {
         return CompletableFuture.completedFuture(entity)
-            .thenCompose((key) -> this.calls.call(key, ACTIVATE, new Object[0], timeout))
+            .thenCompose((key) -> this.calls.call(key, method, args, timeout))
             .handle((_, failure) -> failure == null);
     }
 

@@ -132,6 +132,11 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
     }
 
     @Override
+    public CompletionStage<Boolean> activateLater(ChildKey entity) {
+        return ranges().activateLater(entity);
+    }
+
+    @Override
     public boolean wasDeleted(ChildKey entity) {
         return ranges().wasDeleted(entity);
     }

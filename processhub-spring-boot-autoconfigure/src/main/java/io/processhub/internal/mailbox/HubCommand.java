@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public enum HubCommand {
 
-    /** Does nothing, and so only activates an entity. */
+    /**
+     * Does nothing, and so only activates an entity. With the argument {@code true}, the
+     * entity's range may queue the activation.
+     */
     ACTIVATE("#activate"),
 
     /** Makes a child read its stored messages. */

@@ -1,5 +1,6 @@
 package io.processhub.internal.mailbox;
 
+import java.lang.reflect.Type;
 import java.util.Map;
 
 import io.processhub.ChildKey;
@@ -30,6 +31,12 @@ public record IncomingCall(MemberId caller, ChildKey key, long number, long roun
     @Override
     public @Nullable HubCommand command() {
         return HubCommand.of(this.method);
+    }
+
+    /** Return whether this call only requests an activation that may be queued. */
+    public boolean activatesLater() {
+        return command() == HubCommand.ACTIVATE
+                && Boolean.TRUE.equals(this.args.values(new Type[] { Boolean.class })[0]);
     }
 
     /** Return whether this call is a deadlock probe or cancels a deadlocked call. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -136,6 +137,12 @@ public final class LocalRanges {
     public @Nullable CompletionStage<?> activate(ChildKey entity, boolean called) {
         RangeInstance range = rangeOf(entity);
         return (range != null) ? range.activate(entity, called) : null;
+    }
+
+    /** Queue an entity's activation, and report whether its range has accepted it. */
+    public CompletionStage<Boolean> activateLater(ChildKey entity) {
+        RangeInstance range = rangeOf(entity);
+        return (range != null) ? range.activateLater(entity) : CompletableFuture.completedFuture(false);
     }
 
     /**

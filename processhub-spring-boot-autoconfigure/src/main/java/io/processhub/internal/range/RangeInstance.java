@@ -206,6 +206,23 @@ final class RangeInstance {
     }
 
     /**
+     * Add an inactive entity to those that {@link #tick} activates, unless it has been
+     * deleted. The result is {@code false} if this range cannot decide that now.
+     */
+    CompletionStage<Boolean> activateLater(ChildKey entity) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        post(true, () -> {
+            boolean accepted = this.remembered != null && isEntitled() && this.range.isServing()
+                    && !this.range.keys().contains(entity);
+            if (accepted && !wasDeleted(entity)) {
+                remember(entity, true);
+            }
+            done.complete(accepted);
+        });
+        return done;
+    }
+
+    /**
      * Passivate or restart an entity. The stage completes when its instance has ended.
      */
     CompletableFuture<?> stop(ChildKey entity, boolean restart) {
@@ -319,9 +336,12 @@ final class RangeInstance {
             case Effect.FreezeChild freeze -> threads.freeze(freeze);
             case Effect.OfferState offer -> {
                 threads.offerState(offer);
-                if (this.remembered != null) {
-                    // The other side of the partition may not know this entity.
-                    this.environment.reactivation().request(offer.key());
+                if (remembered().contains(offer.key())) {
+                    // The other side of the partition may not know this entity. The
+                    // request follows the stop, so that this instance cannot receive it.
+                    post(false, () -> THREADS.start(() -> {
+                        var _ = this.environment.reactivation().requestOnHolder(offer.key());
+                    }));
                 }
             }
             default -> throw new IllegalArgumentException("An entity cannot execute " + effect);

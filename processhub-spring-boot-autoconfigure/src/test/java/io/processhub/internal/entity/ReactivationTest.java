@@ -62,4 +62,21 @@ class ReactivationTest {
         assertThat(called).doesNotContain(deleted);
     }
 
+    @Test
+    void aRequestForTheHolderDoesNotWaitInTheLocalQueue() {
+        CompletableFuture<@Nullable Object> response = new CompletableFuture<>();
+        Set<ChildKey> called = ConcurrentHashMap.newKeySet();
+        Reactivation reactivation = new Reactivation(new BackgroundWork(() -> false), (key, _, _, _) -> {
+            called.add(key);
+            return response;
+        });
+        IntStream.range(0, 1000).forEach((i) -> reactivation.request(EntityKeys.of("wallet", "w" + i)));
+
+        ChildKey duplicate = EntityKeys.of("wallet", "ann");
+        CompletableFuture<Boolean> request = reactivation.requestOnHolder(duplicate);
+        assertThat(called).contains(duplicate);
+        response.complete(null);
+        assertThat(request.join()).isTrue();
+    }
+
 }

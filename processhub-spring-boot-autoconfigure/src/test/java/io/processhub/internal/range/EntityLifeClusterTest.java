@@ -39,6 +39,7 @@ import io.processhub.internal.hub.LocalHub;
 import io.processhub.internal.message.MessageDelivery;
 import io.processhub.internal.protocol.EntityKeys;
 import io.processhub.internal.protocol.EntityRanges;
+import io.processhub.internal.runtime.BackgroundWork;
 import io.processhub.internal.transaction.UnitOfWork;
 import io.processhub.support.FixedPlacement;
 import io.processhub.support.H2Databases;
@@ -55,6 +56,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.annotation.Configuration;
@@ -132,6 +134,36 @@ class EntityLifeClusterTest {
             dependency.complete(true);
 
             trial.awaitTicks(witness, 30);
+            assertThat(queued).isNotEmpty().filteredOn((id) -> trial.stored(TickerApi.class, id).isPresent()).isEmpty();
+        }
+    }
+
+    @Test
+    void deletionWithdrawsAReactivationThatAnotherMemberHasRequested() {
+        CompletableFuture<Boolean> dependency = new CompletableFuture<>();
+        try (Trial trial = new Trial(Disturbance.MOVE)) {
+            trial.start();
+            List<String> ids = Stream.generate(() -> trial.create(Activity.DELETED)).limit(40).toList();
+            List<ChildKey> keys = ids.stream().map((id) -> Trial.key(Activity.DELETED, id)).toList();
+            keys.forEach((key) -> trial.hub().stop(key.value()).join().orThrow());
+            ids.forEach((id) -> slow.put(id, dependency));
+            Object run = ReflectionTestUtils.invokeMethod(trial.cluster.members().getFirst().bean(LocalHub.class),
+                    "run");
+            HubCalls calls = ReflectionTestUtils.invokeMethod(run, "calls");
+            Reactivation other = new Reactivation(new BackgroundWork(() -> false), calls);
+
+            List<String> queued;
+            try {
+                // No request stays on the other member, although no activation can end.
+                assertThat(keys.stream().map(other::requestOnHolder).toList()).allMatch(CompletableFuture::join);
+                await().until(() -> !slow.keySet().containsAll(ids));
+                queued = ids.stream().filter((id) -> slow.remove(id) != null).toList();
+                queued.stream().map(trial::delete).toList().forEach(CompletableFuture::join);
+            }
+            finally {
+                dependency.complete(true);
+            }
+            trial.awaitTicks(ids.stream().filter((id) -> !queued.contains(id)).findFirst().orElseThrow(), 10);
             assertThat(queued).isNotEmpty().filteredOn((id) -> trial.stored(TickerApi.class, id).isPresent()).isEmpty();
         }
     }
