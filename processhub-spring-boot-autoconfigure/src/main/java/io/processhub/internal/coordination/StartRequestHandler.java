@@ -23,6 +23,7 @@ import io.processhub.Claim;
 import io.processhub.Member;
 import io.processhub.ProcessHubEvent;
 import io.processhub.Role;
+import io.processhub.coordination.HubSettings;
 import io.processhub.internal.protocol.ChildTraits;
 import io.processhub.internal.protocol.Ending;
 import io.processhub.internal.protocol.LocalMember;
@@ -124,6 +125,9 @@ final class StartRequestHandler {
          * Why the bean could not be created. Reported once the record has been removed.
          */
         private @Nullable String unbuilt;
+
+        /** When to check again whether the child's previous start has ended. */
+        private @Nullable Instant refreshAt;
 
         Order(Message.StartChildren from, ChildSpec spec, Instant now) {
             this.replyTo = from.replyTo();
@@ -335,7 +339,7 @@ final class StartRequestHandler {
      */
     private boolean call(Order order, @Nullable ChildRecord row) {
         if (row != null && row.isRemoved() && !row.claims().isEmpty()) {
-            return false;
+            return refreshStopping(order, row);
         }
         if (row != null && !row.isRemoved()) {
             Objects.requireNonNull(this.orders.get(row.key())).forEach((waiting) -> waiting.confirmed = true);
@@ -361,6 +365,27 @@ final class StartRequestHandler {
             return true;
         }
         return this.quorum.grants().isAwaitingRetry(order.spec.key()) && readHolder(order, row);
+    }
+
+    /**
+     * Broadcast and re-read the record of a child that another member has yet to release,
+     * at doubling intervals. That member may have missed the stop, or this one the
+     * release: after a merge, records reach only the members that their writer knows yet.
+     */
+    private boolean refreshStopping(Order order, ChildRecord row) {
+        Instant now = this.member.now();
+        if (row.claimOf(this.member.self()) != null || (order.refreshAt != null && now.isBefore(order.refreshAt))) {
+            return false;
+        }
+        boolean due = order.refreshAt != null;
+        Duration delay = HubSettings.RETRY_DELAY.plus(Duration.between(order.receivedAt, now));
+        order.refreshAt = now.plus(delay);
+        this.member.later(delay, () -> up(row.key()));
+        if (due) {
+            this.member.outbox().publish(row);
+            this.calls.add(RegistryCommand.read(row.key()));
+        }
+        return due;
     }
 
     /**

@@ -105,6 +105,33 @@ class HubCoordinatorTest {
     }
 
     @Test
+    void startDoesNotTimeOutIfTheReleaseOfTheStoppedChildWasMissed() {
+        CoordinatorHarness one = CoordinatorHarness.withB();
+        ChildSpec child = ownedBy(A, 20, A, B).getFirst();
+        long stoppedAt = one.now().toEpochMilli();
+        ChildRecord stopping = new ChildRecord(child, 10, 2, List.of(CoordinatorHarness.claim(B, 10, Role.ACTIVE)), 7,
+                stoppedAt);
+        one.receiveRecord(stopping);
+        one.receive(new CoordinatorInput.Start(1, List.of(child), List.of(), true, Duration.ofSeconds(10)));
+        one.deliverOwn();
+        assertThat(one.completeMapCalls()).isEmpty();
+
+        one.tickAfter(HubSettings.RETRY_DELAY);
+        assertThat(one.sent(B, Message.Records.class)).as("b may have missed the stop")
+            .contains(new Message.Records(List.of(stopping)));
+        assertThat(one.completeMapCalls()).hasSize(1);
+        one.tickAfter(HubSettings.RETRY_DELAY);
+        assertThat(one.completeMapCalls()).as("the interval has doubled").isEmpty();
+
+        // Member b releases its claim, but its broadcast does not arrive.
+        one.inMap(new ChildRecord(child, 10, 3, List.of(), 7, stoppedAt));
+        one.tickAfter(HubSettings.RETRY_DELAY);
+        one.completeMapCalls();
+        one.completeMapCalls();
+        assertThat(one.take(Effect.StartChild.class)).hasSize(1);
+    }
+
+    @Test
     void failedMapCallIsRetriedAfterTheRetryDelay() {
         CoordinatorHarness one = CoordinatorHarness.withB();
         one.runsOn(B, 10);
