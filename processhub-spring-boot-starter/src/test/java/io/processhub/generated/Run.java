@@ -18,7 +18,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
-import com.hazelcast.core.Hazelcast;
 import io.processhub.generated.Application.Request;
 import io.processhub.generated.Plan.Access;
 import io.processhub.generated.Plan.Behavior;
@@ -174,15 +173,6 @@ final class Run implements AutoCloseable {
                 || this.plan.all(Event.class).stream().anyMatch(Event::needsSecondMember);
         while (this.started < this.removed + (two ? 2 : 1)) {
             join();
-        }
-        if (this.plan.delay(Delay.Of.NETWORK).isPositive() && !Event.JOIN.suits(this.plan)) {
-            await("the joins have ended", BOUND,
-                    () -> this.members
-                        .execute(oldest(),
-                                (_, _) -> Hazelcast.getAllHazelcastInstances()
-                                    .stream()
-                                    .allMatch((node) -> node.getPartitionService().isClusterSafe()))
-                        .equals("true"));
         }
         List<CompletableFuture<?>> loops = new ArrayList<>();
         Target crowded = new Target("crowd", Access.NO_TRANSACTION, Behavior.INSTANT);

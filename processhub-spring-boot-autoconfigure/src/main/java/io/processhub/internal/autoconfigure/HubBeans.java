@@ -361,14 +361,16 @@ public final class HubBeans {
                             + " cannot have replicas.",
                     "Set processhub.redundancy.strategy to singularity, or assign the entity types to a separate hub with @HubProcess(hub = ...).");
         }
-        HazelcastStateStore map = new HazelcastStateStore(get(HubNode.class).hazelcast(), this.properties.hubId(),
-                mapTimeout());
+        HubNode node = get(HubNode.class);
+        HazelcastStateStore map = new HazelcastStateStore(node.hazelcast(), this.properties.hubId(), mapTimeout(),
+                node.cluster()::roundTrip);
         HubStores store = new HubStores(map);
         if (isDurable()) {
             List<String> durable = entityTypes.stream().filter(types::isDurable).toList();
 
-            StateStore nonDurable = new HazelcastStateStore(get(HubNode.class).hazelcast(),
-                    HazelcastStateStore.nonDurableId(this.properties.hubId()));
+            StateStore nonDurable = new HazelcastStateStore(node.hazelcast(),
+                    HazelcastStateStore.nonDurableId(this.properties.hubId()), HazelcastRegistryMap.DEFAULT_TIMEOUT,
+                    node.cluster()::roundTrip);
             store = new HubStores(nonDurable,
                     new DurableStateStore(map, get(DurableStores.class).states(), stateRows(durable),
                             (get(DurableStores.class).registry() instanceof ChildTable table) ? table : null,
@@ -400,7 +402,8 @@ public final class HubBeans {
             });
         return new LocalHub(settings, this.properties.cluster().weight(), this.properties.cluster().labels(),
                 ApplicationDescription.of(environment(), types, namesOf(ChildSource.class), get(StaticChildren.class)),
-                node.cluster(), new HazelcastRegistryMap(node.hazelcast(), settings.hubId(), mapTimeout()),
+                node.cluster(),
+                new HazelcastRegistryMap(node.hazelcast(), settings.hubId(), mapTimeout(), node.cluster()::roundTrip),
                 get(StateSettings.class), types, get(MapQuorum.class),
                 DatabaseArbitration.of(this.properties, settings, this.factory),
                 get(EventRelay.class).and(get(Hooks.class)).and(get(ChildSources.class)),

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 import io.processhub.ChildKey;
 import io.processhub.ChildRecord;
@@ -36,8 +37,8 @@ final class BucketResponses extends TimedResponse<List<@Nullable ChildRecord>> {
      */
     private final Map<Integer, String> rejections = new ConcurrentHashMap<>();
 
-    BucketResponses(List<ChildKey> keys, int parts, Duration timeout) {
-        super("registry map", timeout);
+    BucketResponses(List<ChildKey> keys, int parts, Duration timeout, Supplier<Duration> roundTrip) {
+        super("registry map", timeout, roundTrip);
         this.keys = keys;
         this.rows = new ChildRecord[keys.size()];
         this.missingParts = new AtomicInteger(parts);

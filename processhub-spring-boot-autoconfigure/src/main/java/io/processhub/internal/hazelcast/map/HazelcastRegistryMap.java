@@ -11,6 +11,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
@@ -43,6 +44,8 @@ public final class HazelcastRegistryMap implements RegistryMap {
 
     private final Duration timeLimit;
 
+    private final Supplier<Duration> roundTrip;
+
     /** The number of the latest scan, and the lock of the running one. */
     private final AtomicLong scans = new AtomicLong();
 
@@ -51,9 +54,16 @@ public final class HazelcastRegistryMap implements RegistryMap {
     }
 
     public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
+        this(hazelcast, hubId, timeLimit, () -> Duration.ZERO);
+    }
+
+    /** Create an instance whose timeout grows with the network's current round trip. */
+    public HazelcastRegistryMap(HazelcastInstance hazelcast, String hubId, Duration timeLimit,
+            Supplier<Duration> roundTrip) {
         this.hazelcast = hazelcast;
         this.name = name(hubId);
         this.timeLimit = timeLimit;
+        this.roundTrip = roundTrip;
     }
 
     /** Return the name of the map that holds a hub's registry. */
@@ -68,7 +78,7 @@ public final class HazelcastRegistryMap implements RegistryMap {
             positions.computeIfAbsent(RegistryBucket.of(commands.get(i).key()), (bucket) -> new ArrayList<>()).add(i);
         }
         BucketResponses answer = new BucketResponses(commands.stream().map(RegistryCommand::key).toList(),
-                positions.size(), this.timeLimit);
+                positions.size(), this.timeLimit, this.roundTrip);
         try {
             IMap<?, ?> map = this.hazelcast.getMap(this.name);
             RejectedWriteRetry refused = RejectedWriteRetry.of(this.hazelcast);

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IndeterminateOperationStateException;
@@ -53,6 +54,8 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
 
     private final Duration timeLimit;
 
+    private final Supplier<Duration> roundTrip;
+
     /** Distinguishes this member from another one that holds the same epoch. */
     private final int opener = new SecureRandom().nextInt(1, Integer.MAX_VALUE);
 
@@ -79,9 +82,16 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
     }
 
     public HazelcastStateStore(HazelcastInstance hazelcast, String hubId, Duration timeLimit) {
+        this(hazelcast, hubId, timeLimit, () -> Duration.ZERO);
+    }
+
+    /** Create an instance whose timeout grows with the network's current round trip. */
+    public HazelcastStateStore(HazelcastInstance hazelcast, String hubId, Duration timeLimit,
+            Supplier<Duration> roundTrip) {
         this.hazelcast = hazelcast;
         this.map = new StateMap(hazelcast, name(hubId));
         this.timeLimit = timeLimit;
+        this.roundTrip = roundTrip;
     }
 
     /** Return the name of the map that holds the states of a hub's children. */
@@ -191,27 +201,38 @@ public final class HazelcastStateStore implements ReplicatedStateStore {
 
     /** Execute a batch, with one timeout for all its commands. */
     private CompletionStage<Map<ChildKey, StateCopy>> apply(List<StateCommand> commands, boolean strict) {
-        TimedResponse<Map<ChildKey, StateCopy>> answer = new TimedResponse<>("state map", this.timeLimit);
+        TimedResponse<Map<ChildKey, StateCopy>> answer = new TimedResponse<>("state map", this.timeLimit,
+                this.roundTrip);
         // Send from a short-lived thread instead of the child's thread. Hazelcast keeps 8
         // KB buffers for each thread that serializes, until that thread ends.
         Thread.startVirtualThread(() -> {
             this.window.enter(commands.stream().mapToInt(StateCommand::size).sum(),
                     () -> this.map.holdersOf(commands.getFirst().key()), answer);
-            if (!answer.isDone()) {
-                this.map.apply(commands, strict).whenComplete((states, failure) -> {
-                    if (failure == null) {
-                        answer.complete(states);
-                    }
-                    else if (lacksAcknowledgment(failure)) {
-                        Thread.startVirtualThread(() -> checkBackups(commands, answer));
-                    }
-                    else {
-                        answer.completeExceptionally(failure);
-                    }
-                });
-            }
+            submit(commands, strict, answer);
         });
         return answer;
+    }
+
+    private void submit(List<StateCommand> commands, boolean strict,
+            CompletableFuture<Map<ChildKey, StateCopy>> answer) {
+        if (answer.isDone()) {
+            return;
+        }
+        this.map.apply(commands, strict).whenComplete((states, failure) -> {
+            if (failure == null) {
+                answer.complete(states);
+            }
+            else if (lacksAcknowledgment(failure)) {
+                Thread.startVirtualThread(() -> checkBackups(commands, answer));
+            }
+            else if (!strict && RejectedWriteRetry.isMigrating(failure)) {
+                // A strict write is repeated by its writer, under a new version.
+                RejectedWriteRetry.SOON.execute(() -> submit(commands, false, answer));
+            }
+            else {
+                answer.completeExceptionally(failure);
+            }
+        });
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.spi.exception.PartitionMigratingException;
 import com.hazelcast.splitbrainprotection.SplitBrainProtectionException;
 import io.processhub.internal.runtime.Scheduler;
 import io.processhub.internal.runtime.Threads;
@@ -20,10 +21,13 @@ import org.jspecify.annotations.Nullable;
  * applied, so a retry is safe. Hazelcast evaluates the protection only once per
  * heartbeat, and so continues to reject writes briefly after enough members have joined.
  * A rejection that lasts longer means that there are too few members.
+ * <p>
+ * A write that a migrating partition rejects is retried while its caller waits. On a slow
+ * network, a migration outlasts the fixed number of attempts that Hazelcast makes.
  */
 final class RejectedWriteRetry {
 
-    private static final Executor SOON = Scheduler.SHARED.delaying(Duration.ofMillis(100),
+    static final Executor SOON = Scheduler.SHARED.delaying(Duration.ofMillis(100),
             Threads.virtual("processhub-retry"));
 
     private static final Duration MARGIN = Duration.ofMillis(500);
@@ -54,7 +58,7 @@ final class RejectedWriteRetry {
         // Pass an executor, because on a machine with few CPUs the default executor would
         // start a thread for each response.
         write.get().whenCompleteAsync((answer, failure) -> {
-            if (isRejection(failure) && !waiting.isDone() && isInTime()) {
+            if (!waiting.isDone() && (isMigrating(failure) || (isRejection(failure) && isInTime()))) {
                 SOON.execute(() -> tryAgainOrFail(waiting, write, result));
             }
             else {
@@ -75,6 +79,10 @@ final class RejectedWriteRetry {
         catch (RuntimeException ex) {
             result.accept(null, ex);
         }
+    }
+
+    static boolean isMigrating(@Nullable Throwable failure) {
+        return failure != null && (failure instanceof PartitionMigratingException || isMigrating(failure.getCause()));
     }
 
     private static boolean isRejection(@Nullable Throwable failure) {
