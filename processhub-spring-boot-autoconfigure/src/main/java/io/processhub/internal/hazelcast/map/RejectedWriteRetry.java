@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RejectedWriteRetry {
 
-    static final Executor SOON = Scheduler.SHARED.delaying(Duration.ofMillis(100),
-            Threads.virtual("processhub-retry"));
+    static final Executor SOON = Scheduler.SHARED.delaying(Duration.ofMillis(100), Threads.virtual("processhub-retry"));
 
     private static final Duration MARGIN = Duration.ofMillis(500);
 
