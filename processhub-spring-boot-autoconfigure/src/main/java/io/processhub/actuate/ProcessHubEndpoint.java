@@ -354,8 +354,8 @@ public final class ProcessHubEndpoint {
                 case "discard-message" -> new MessageOperations(named).interrupting(interrupt).discard(id, slot);
                 case "retry-dead-letters" -> new MessageOperations(named).retryAll(search, values(context));
                 case "discard-dead-letters" -> new MessageOperations(named).discardAll(search, values(context));
-                case "discard-messages" ->
-                    new MessageOperations(named).interrupting(interrupt).discardPending(type, limit, group, search, values(context));
+                case "discard-messages" -> new MessageOperations(named).interrupting(interrupt)
+                    .discardPending(type, limit, group, search, values(context));
                 case "pause-messages" ->
                     new MessagePauseOperations(named).pause(new MessageSelector(type, limit, group), duration);
                 case "resume-messages" ->

@@ -42,8 +42,8 @@ public record ChildHost(ChildTypes types, Checkpoints checkpoints, ChildTimers t
         ExecutionMonitor monitor = new ExecutionMonitor(ExecutionSettings.DEFAULT);
         return new ChildHost(types, checkpoints, new ChildTimers(checkpoints.entities()), monitor,
                 new HubContext("test", redundancy, ChildObserver.NONE, new ShutdownFlag()),
-                new Outputs(returnedCalls, (_, _, _, _) -> {}, ChildHost::ignore, ChildHost::ignore,
-                        new ProgressBoard(types.json())),
+                new Outputs(returnedCalls, (_, _, _, _) -> {
+                }, ChildHost::ignore, ChildHost::ignore, new ProgressBoard(types.json())),
                 new Supervisor(ChildHost::ignore, lease, Deletions.NONE,
                         new MemberWork(monitor, Duration.ofMinutes(10))::track));
     }

@@ -100,8 +100,7 @@ final class Hosting implements IncomingCalls.Mailboxes, Receivers.Host, Members.
         return new ChildHost(this.setup.types(), this.checkpoints, timers, monitor,
                 new ChildHost.HubContext(this.setup.hubId(), this.member.view().ownership().redundancy(),
                         this.setup.observer(), new ShutdownFlag()),
-                new ChildHost.Outputs(this.incoming::returnCalls,
-                        this.calls::merge, this.setup.listener(),
+                new ChildHost.Outputs(this.incoming::returnCalls, this.calls::merge, this.setup.listener(),
                         this.delivery::deliver, progress),
                 new ChildHost.Supervisor(this::onChildInput, this.member.lease(), Deletions.NONE,
                         this.runningWork::track));

@@ -239,8 +239,8 @@ class InterruptedCodeClusterTest {
 
     @Test
     void requestedInterruptWaitsWhileATransactionBeginsOrEnds() {
-        try (ExecutionMonitor.Deadline deadline = new ExecutionMonitor(ExecutionSettings.DEFAULT)
-            .interruptAfter(null)) {
+        try (ExecutionMonitor.Deadline deadline = new ExecutionMonitor(ExecutionSettings.DEFAULT).interruptAfter(null,
+                () -> false)) {
             deadline.pause();
             deadline.interruptNow();
             assertThat(Thread.interrupted()).isFalse();
