@@ -52,6 +52,12 @@ final class Run implements AutoCloseable {
     /** For one transaction with the application's statements and the hub's. */
     private static final int ROUND_TRIPS_PER_TURN = 10;
 
+    /**
+     * The rounds by which a client may be ahead of the slowest. They take longer than
+     * {@link #BOUND}, so a client that is starved still fails.
+     */
+    private static final int MAX_LEAD = 20;
+
     private static final String LIMITED_TYPES = "processhub.messages.receivers.all.types=plain,transactional";
 
     private final Plan plan;
@@ -260,7 +266,8 @@ final class Run implements AutoCloseable {
                 // A client that is far ahead slows down, to spare the machine.
                 int slowest = this.clients.stream().mapToInt(Client::rounds).min().orElseThrow();
                 boolean finished = client.rounds() >= this.lastRounds.getOrDefault(client, Integer.MAX_VALUE);
-                if (busy || (!finished && (client.rounds() < slowest + 3 || client.random(8) == 0))) {
+                int lead = client.rounds() - slowest;
+                if (busy || (!finished && (lead < 3 || (lead < MAX_LEAD && client.random(8) == 0)))) {
                     client.completeRound(script);
                 }
             }
